@@ -183,7 +183,7 @@ func passGrants(requests []claimRequest, grants []metastore.Grant, err error) {
 	}
 }
 
-// claimAheadFor is how long a claim from ClaimAhead waits for its first message.
+// claimAheadFor is how long a claim from ClaimAhead or a flush waits for its first message.
 const claimAheadFor = 10 * time.Second
 
 // ClaimAhead implements wakeup.Claimer. It sends a one-way topicTouch, which is routed and claimed like

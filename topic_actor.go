@@ -349,7 +349,7 @@ func (c *cell) handledWithoutInstance(r *runner) bool {
 	switch control, message := argsOf(topicControlMethod, e), argsOf(topicMessageMethod, e); {
 	case control != nil && control.Op != topicResume:
 		c.onTopicControl(control)
-	case e.m == flushMethod && c.hasSubscribers(): // from a node that follows the owner's move
+	case e.m == flushMethod: // an activation could create a deleted actor again
 	case t.takeResuming(c), message == nil:
 		return false
 	default:
@@ -359,7 +359,9 @@ func (c *cell) handledWithoutInstance(r *runner) bool {
 	if isCall {
 		answer(e.m, e.meta, e.m.(*typeless).emptyReply(), nil)
 	}
-	if e.isTopicTouch() && !isCall { // see ClaimAhead
+	isClaimedAhead := e.isTopicTouch() && !isCall
+	expectsMessage := isClaimedAhead || e.m == flushMethod // the sender of a flush holds its next messages back
+	if expectsMessage {
 		c.kind.node.after(claimAheadFor, c, (*cell).leaveUnused)
 	} else {
 		c.pushSystemOwned((*cell).leaveUnused)

@@ -182,3 +182,33 @@ func TestForwardedFutureEndsWhenTheNewOwnerCrashes(t *testing.T) {
 		require.ErrorIs(t, err, troupe.ErrUnreachable)
 	})
 }
+
+// A stopping node asks whether its forwarded messages have arrived. An activation would create an erased player again.
+func TestForwarderDoesNotActivateAPassivatedActor(t *testing.T) {
+	InCluster(t, scribeCluster(2, 3), func(t *testing.T, c *troupetest.Cluster, w *World) {
+		scribe, successor := troupe.ID("scribe", 1), c.Node(2).Inspect()
+		at, err := Where(c.Node(0), scribe)
+		require.NoError(t, err)
+		require.Equal(t, "n3", at)
+
+		var stopping sync.WaitGroup
+		defer stopping.Wait()
+		stopping.Go(func() { c.Stop(3) })
+		var seq int64
+		for at != "n2" {
+			seq++
+			require.NoError(t, c.Node(0).Send(scribe, "Note", int64(1), seq))
+			time.Sleep(5 * time.Millisecond)
+			at, _ = successor.Where(scribe)
+		}
+		time.Sleep(50 * time.Millisecond)
+		require.NoError(t, successor.Passivate(t.Context(), scribe))
+		stopping.Wait()
+
+		time.Sleep(20 * time.Second)
+		require.EqualValues(t, 2, w.activations.Load(), "one on each host")
+		w.CheckOrder(true)
+		_, isClaimed := successor.Where(scribe)
+		require.False(t, isClaimed)
+	})
+}

@@ -11,6 +11,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -36,6 +37,8 @@ type World struct {
 	runs []run
 	KV   map[string]int64 // what OnDeactivate saved
 	lost []troupe.DeadLetter
+
+	activations atomic.Int64 // of Notes
 }
 
 // run is one execution of a handler.
@@ -119,6 +122,7 @@ type Notes struct {
 
 func (a *Notes) OnActivate(context.Context) error {
 	a.w, _ = troupe.Service[*World](a)
+	a.w.activations.Add(1)
 	a.w.Mu.Lock()
 	defer a.w.Mu.Unlock()
 	a.n = a.w.KV[a.Ref().String()]
