@@ -261,6 +261,7 @@ func TestRevivedMessageStaysInDoubt(t *testing.T) {
 		w := newTwoBackups(t, 1)
 		w.cfg.DataDir = t.TempDir()
 		w.tuesday()
+		time.Sleep(time.Millisecond) // a message from the moment of the start is in doubt too
 		w.faults.Store("b: failing", handlerFails)
 		w.send("other", "b", "failing")
 		time.Sleep(10 * time.Second) // the sender repeats "2", which waits behind the failing message
