@@ -109,9 +109,10 @@ func (t *table) fixedEntries(first, count int64) []Entry {
 }
 
 func (k *keeper) run(p *payment) {
-	err := troupe.Go(k, func(ctx context.Context) (none struct{}, err error) {
-		return none, p.run(ctx)
-	}, func(_ struct{}, err error) {
+	err := troupe.Go(k, func(ctx context.Context) (nodeStops bool, err error) {
+		err = p.run(ctx)
+		return ctx.Err() != nil || errors.Is(err, troupe.ErrStopped), err
+	}, func(nodeStops bool, err error) {
 		k.paying, k.paysWithdrawn = false, false
 		k.resume()
 		s := k.archive.Data.find(p.season.Number)
@@ -119,7 +120,7 @@ func (k *keeper) run(p *payment) {
 		if err == nil || outdated {
 			return
 		}
-		if errors.Is(err, troupe.ErrStopped) { // a deploy is no failure; the next activation continues
+		if nodeStops { // a deploy is no failure; the next activation continues
 			k.pausedUntil = time.Now().Add(readPause)
 			return
 		}

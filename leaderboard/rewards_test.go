@@ -147,6 +147,28 @@ func TestRestartDuringPaymentIsNoFailure(t *testing.T) {
 	})
 }
 
+func TestPaymentCanceledByRestartIsNoFailure(t *testing.T) {
+	var attempts atomic.Int32
+	rules := leaderboard.Rules{}
+	rules.SeasonEnded = func(ctx context.Context, from troupe.Caller, season leaderboard.Season) ([]troupe.Step, error) {
+		if attempts.Add(1) == 1 {
+			<-ctx.Done()
+			return nil, ctx.Err()
+		}
+		return []troupe.Step{rewardRank(from, season, leaderboard.Entry{Player: walletOf(1), Rank: 1})}, nil
+	}
+	runStandalone(t, rules, func(t *testing.T, s *standalone) {
+		s.rankWallets(1, "a")
+		require.NoError(t, board.EndSeason(t.Context(), s.Node(), 1))
+		time.Sleep(time.Second)
+		require.EqualValues(t, 1, attempts.Load())
+		s.restart(0)
+		time.Sleep(15 * time.Second)
+		require.NotContains(t, s.logged(), "SeasonEnded failed")
+		require.Equal(t, []int64{1}, s.rewardsOf(1))
+	})
+}
+
 // A payment that has read its winners must not reach a player after the erasure of its entries has returned.
 func TestErasureOfEntriesWaitsForRunningPayment(t *testing.T) {
 	var reached atomic.Bool
