@@ -5,6 +5,7 @@
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import type { Page } from "../history/entry";
+import { ArgumentInput } from "../kit/argument";
 import { get } from "../kit/desk";
 import { moment } from "../kit/format";
 import { Trouble } from "../kit/screen";
@@ -86,7 +87,7 @@ function Input({ of, text, set }: { of: Parameter; text: string; set: (text: str
   }
   return (
     <label>{of.name}<small>{t(of.form === "struct" ? "json" : of.form)}</small>
-      <input type={of.secret ? "password" : "text"} autocomplete="off" value={text} onInput={(e) => set(e.currentTarget.value)} /></label>
+      <ArgumentInput secret={of.secret} value={text} set={set} /></label>
   );
 }
 

@@ -51,7 +51,7 @@ export function AuditScreen({ place }: { place: Links }): JSX.Element {
   const [form, setForm] = useState({ user: "", actor: "", since: "", until: "" });
   const filter = { ...form, since: instant(form.since), until: instant(form.until) };
   const input = (name: "user" | "since" | "until"): JSX.Element => (
-    <input name={name} type={name === "user" ? "search" : "datetime-local"} value={form[name]} onInput={(e) => setForm({ ...form, [name]: e.currentTarget.value })} />
+    <input name={name} {...(name === "user" ? { type: "search" } : { type: "datetime-local" })} value={form[name]} onInput={(e) => setForm({ ...form, [name]: e.currentTarget.value })} />
   );
   return (
     <>

@@ -2,6 +2,7 @@
 
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
+import { ArgumentInput } from "../kit/argument";
 import { quoted } from "../kit/ask";
 import { get, post, type About } from "../kit/desk";
 import { Trouble, useAsk, type Plan } from "../kit/screen";
@@ -65,7 +66,7 @@ export function Call({ of, about, close }: { of: string; about: About; close: ()
       <header><h2>{t("call")}</h2><button class="plain" onClick={close} aria-label="×">×</button></header>
       <form onSubmit={(e) => { e.preventDefault(); go(); }}>
         <label>{t("handler")}<select value={name} onChange={(e) => { setName(e.currentTarget.value); setArgs([]); setResult(undefined); }}>{methods?.map((m) => <option key={m.name} value={m.name}>{m.name}</option>)}</select></label>
-        {method?.args.map((a, i) => <label key={name + i}>{a.name} <small>{a.type}</small><input type={a.secret ? "password" : "text"} autocomplete="off" value={values[i]} onInput={(e) => setArgs(values.with(i, e.currentTarget.value))} /></label>)}
+        {method?.args.map((a, i) => <label key={name + i}>{a.name} <small>{a.type}</small><ArgumentInput secret={a.secret} value={values[i]} set={(text) => setArgs(values.with(i, text))} /></label>)}
         <button class="main" disabled={!method}>{t("call")}…</button>
       </form>
       {result !== undefined && <p>{t("result")}: <code>{plain(result)}</code></p>}

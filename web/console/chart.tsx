@@ -52,7 +52,7 @@ interface Props { title: string; nodes: Series[]; of: (p: Point) => number; limi
 
 /** One figure of all nodes over an hour: the node that stands out has the color of a problem. */
 export function Chart({ title, nodes, of, limit, show, theme }: Props): JSX.Element {
-  const box = useRef<HTMLDivElement>(null), plot = useRef<uPlot>(), [at, setAt] = useState<number | null>(null);
+  const box = useRef<HTMLDivElement>(null), plot = useRef<uPlot | undefined>(undefined), [at, setAt] = useState<number | null>(null);
   const data = align(nodes, of), worst = standsOut(data, limit);
   const named = nodes.length <= DASHES.length, dash = (n: number): number[] => (named ? DASHES[n] ?? [] : []);
   const color = (n: number): string => {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-import type { JSX } from "preact";
+import type { JSX, TargetedPointerEvent } from "preact";
 import { useState } from "preact/hooks";
 import { moment } from "../kit/format";
 import { type Entry } from "./entry";
@@ -34,7 +34,7 @@ export function Chart({ entries }: { entries: Entry[] }): JSX.Element | null {
   const x = (p: Point): number => 1 + 98 * Math.min(1, Math.max(0, (p.at - first.at) / (last.at - first.at || 1)));
   const y = (p: Point): number => 96 - 92 * (p.value - low.value) / (high.value - low.value || 1);
   const shown = pointed === undefined ? last : points.findLast((p) => x(p) <= pointed) ?? first;
-  const follow = (e: JSX.TargetedPointerEvent<SVGSVGElement>): void => {
+  const follow = (e: TargetedPointerEvent<SVGSVGElement>): void => {
     const box = e.currentTarget.getBoundingClientRect();
     point(100 * (e.clientX - box.left) / box.width);
   };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-import type { JSX } from "preact";
+import type { JSX, TargetedEvent } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { quoted } from "../kit/ask";
 import { ACTED, get, post } from "../kit/desk";
@@ -83,7 +83,7 @@ export function Timeline({ of, place }: { of: string; place: Place }): JSX.Eleme
       setRound(round + 1);
     },
   });
-  const set = (name: keyof typeof filter) => (e: JSX.TargetedEvent<HTMLInputElement | HTMLSelectElement>): void => setFilter({ ...filter, [name]: e.currentTarget.value });
+  const set = (name: keyof typeof filter) => (e: TargetedEvent<HTMLInputElement | HTMLSelectElement>): void => setFilter({ ...filter, [name]: e.currentTarget.value });
   const row = (e: Entry): JSX.Element => (
     <Row key={keyOf(e)} of={e} place={place}><button class="plain" onClick={() => setAt(justBefore(e.since ?? e.time))}>{t("stateBefore")}</button></Row>
   );

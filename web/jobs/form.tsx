@@ -4,6 +4,7 @@
 
 import type { JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
+import { ArgumentInput } from "../kit/argument";
 import { quoted } from "../kit/ask";
 import { get, post } from "../kit/desk";
 import { Panel, Ref, Table, Trouble, type Place, type Plan } from "../kit/screen";
@@ -116,7 +117,7 @@ function Inputs({ step, place, tried }: { step: Step; place: Place; tried: (resu
         <div class="line">
           {step.args.map((a, i) => (
             <label key={a.name}>{a.name} <small>{a.type}</small>
-              <input type={a.secret ? "password" : "text"} autocomplete="off" value={args[i]} onInput={(e) => change({ args: args.map((old, j) => (i === j ? e.currentTarget.value : old)) })} />
+              <ArgumentInput secret={a.secret} value={args[i]} set={(text) => change({ args: args.with(i, text) })} />
             </label>
           ))}
           <label>{t("actors")}

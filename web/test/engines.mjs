@@ -132,7 +132,7 @@ try {
     await cp(join(library, "test"), join(dir, "test"), { recursive: true });
     const tests = (await readdir(join(dir, "test"))).filter((name) => name.endsWith(".test.mjs") && !/^(install|types)\./.test(name));
     const env = { ...process.env, NODE_TEST_CONTEXT: undefined }; // with it, a nested node --test runs nothing
-    execFileSync(process.execPath, ["--experimental-websocket", "--test", "--test-reporter=dot", ...tests], { cwd: join(dir, "test"), env, stdio: "inherit" });
+    execFileSync(process.execPath, ["--test", "--test-reporter=dot", ...tests], { cwd: join(dir, "test"), env, stdio: "inherit" });
   });
 
   await step("the package, a generated client and protobuf have the syntax of ES2017", async () => {

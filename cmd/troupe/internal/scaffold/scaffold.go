@@ -33,7 +33,7 @@ const goMod = `module %[1]s
 go ` + goVersion + `
 
 require (
-	github.com/evanw/esbuild v0.25.12
+	github.com/evanw/esbuild v0.28.2
 	github.com/troupe-go/troupe %[2]s
 	github.com/troupe-go/troupe/account %[2]s
 	github.com/troupe-go/troupe/cmd/troupe %[2]s
