@@ -18,8 +18,6 @@ NPM        := clients/ts examples/mmo/web examples/room/web mq/testdata/shop web
 INSTALLED  := node_modules/.installed
 # The commits that count as released, the newest first.
 RELEASES   := 3ea76194 c1eded0f af935beb 3cb83bd7 977a3622 47e34258 595afab b20e2b3 4f85915
-# One version of each supported Go release. The go command downloads those that are not installed.
-TOOLCHAINS := go1.26.8 go1.27.3
 
 FUZZTIME  ?= 5s
 FUZZJOBS  ?= 2
@@ -27,7 +25,7 @@ SEEDS     ?= 30
 TESTFLAGS ?=
 
 # These are targets, so they must not contain the path of the checkout, which may have spaces.
-GOLANGCI   := bin/golangci-lint-2.12.2
+GOLANGCI   := bin/golangci-lint-2.16.0
 ACTIONLINT := bin/actionlint-1.7.12
 # One cache per checkout: cached findings have absolute paths, and those of another checkout
 # would not match the exclusions. tmp/cache also has the records of bin/reuse.
@@ -149,37 +147,24 @@ race-core: bin/reuse ## tests of the root package, orm, gate and mq under the ra
 
 # The full suite: the landing check and the targets below.
 
-# GO_TESTS has a target such as test-go1.27 for each Go release.
-GO_TESTS := $(addprefix test-,$(basename $(TOOLCHAINS)))
-
-# test-all has the landing check's tests, and those of ci-go for the installed Go release.
+# test-all has the landing check's tests.
 ci-static  := static lint-slow compat-all vet site test-site
 ci-tests   := test-all test-386 test-arm64 bench-once
 ci-servers := databases upgrade web proxies mono
 ci-faults  := model drill proof hosts fuzz race
-ci-go      := $(filter-out test-$(basename $(shell go env GOVERSION)),$(GO_TESTS))
-ci         := $(ci-static) $(ci-tests) $(ci-servers) $(ci-faults) $(ci-go)
+ci         := $(ci-static) $(ci-tests) $(ci-servers) $(ci-faults)
 
-.PHONY: ci ci-static ci-tests ci-servers ci-faults ci-go
-ci: node-modules $(ci) ## the full suite; its five groups can also run separately
+.PHONY: ci ci-static ci-tests ci-servers ci-faults
+ci: node-modules $(ci) ## the full suite; its four groups can also run separately
 ci-static: node-modules $(ci-static)
 ci-tests: node-modules $(ci-tests)
 ci-servers: node-modules $(ci-servers)
 ci-faults: node-modules $(ci-faults)
-ci-go: $(ci-go) ## make test-landing, test-hotfix and the stored worlds on the other Go releases; test-go1.27 selects one
 
 # For .ci/stages: print TARGETS, with each group replaced by its targets.
 .PHONY: stages
 stages:
 	@echo $(foreach t,$(TARGETS),$(or $($(t)),$(t)))
-
-.PHONY: $(GO_TESTS)
-$(GO_TESTS): export GOTOOLCHAIN = $(filter $(@:test-%=%).%,$(TOOLCHAINS))
-$(GO_TESTS): bin/reuse
-	@go version
-	@$(MAKE) --assume-old=bin/reuse test-landing test-hotfix
-	@cd tools && $(TEST_MANY) $(TESTFLAGS) ./cmd/reuse
-	@$(TEST) $(TESTFLAGS) -run '^TestStored' ./chaos/compat
 
 .PHONY: test-hotfix
 test-hotfix: bin/reuse ## all tests of hot fixes, which depend on internals of the Go compiler
@@ -385,11 +370,10 @@ tidy: work ## align the dependencies of the workspace, and tidy the module files
 bin/troupe:
 	@go -C cmd/troupe build -o "$(CURDIR)/bin/troupe" .
 
-# The records depend on this program, so a target's GOTOOLCHAIN and GOFLAGS must not change it.
-REUSE_TOOLCHAIN := $(shell go env GOTOOLCHAIN)
+# The records depend on this program, so a target's GOFLAGS must not change it.
 .PHONY: bin/reuse
 bin/reuse:
-	@GOTOOLCHAIN=$(REUSE_TOOLCHAIN) GOFLAGS='$(PLAIN_FLAGS)' go -C tools build -o "$(CURDIR)/bin/reuse" ./cmd/reuse
+	@GOFLAGS='$(PLAIN_FLAGS)' go -C tools build -o "$(CURDIR)/bin/reuse" ./cmd/reuse
 
 .PHONY: node-modules
 node-modules: $(NPM:%=%/$(INSTALLED)) clients/ts/dist/index.js ## install the npm packages, and build the TypeScript client
@@ -400,18 +384,11 @@ clients/ts/dist/index.js: $(wildcard clients/ts/src/*) | clients/ts/$(INSTALLED)
 %/$(INSTALLED): %/package.json %/package-lock.json
 	@rm -f $@ && cd $* && npm ci --no-audit --no-fund --loglevel=error >/dev/null && touch $(INSTALLED)
 
-# install gets a program from conda-forge, or builds it if there is no micromamba. The arguments
-# are its name and its Go package; the version is the end of the target's name.
-define install
-@mkdir -p bin tmp && rm -rf tmp/$(1)
-@version=$(lastword $(subst -, ,$@)); if command -v micromamba >/dev/null; then \
-	micromamba create -y -q -p tmp/$(1) -c conda-forge $(1)=$$version; \
-else GOBIN=$(CURDIR)/tmp/$(1)/bin go install $(2)@v$$version; fi
-@cp tmp/$(1)/bin/$(1) $@
-endef
-
+# A linter must be built with a Go release that is at least as new as that of the code.
 $(GOLANGCI):
-	$(call install,golangci-lint,github.com/golangci/golangci-lint/v2/cmd/golangci-lint)
+	@GOBIN="$(CURDIR)/bin" go install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v$(lastword $(subst -, ,$@))
+	@mv bin/golangci-lint $@
 
 $(ACTIONLINT):
-	$(call install,actionlint,github.com/rhysd/actionlint/cmd/actionlint)
+	@GOBIN="$(CURDIR)/bin" go install github.com/rhysd/actionlint/cmd/actionlint@v$(lastword $(subst -, ,$@))
+	@mv bin/actionlint $@

@@ -1,6 +1,6 @@
 module github.com/troupe-go/troupe
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/bwmarrin/snowflake v0.3.0

@@ -1,6 +1,6 @@
 module github.com/troupe-go/troupe/bench
 
-go 1.26.0
+go 1.27.0
 
 replace github.com/troupe-go/troupe => ../
 
@@ -20,8 +20,6 @@ require (
 	google.golang.org/grpc v1.60.1
 	google.golang.org/protobuf v1.36.12
 )
-
-require github.com/pires/go-proxyproto v0.15.0 // indirect
 
 require (
 	connectrpc.com/connect v1.18.1 // indirect
@@ -71,11 +69,12 @@ require (
 	github.com/miekg/dns v1.1.63 // indirect
 	github.com/minio/highwayhash v1.0.4 // indirect
 	github.com/mschoch/smat v0.2.0 // indirect
-	github.com/nats-io/jwt/v2 v2.8.3 // indirect
-	github.com/nats-io/nats-server/v2 v2.15.3 // indirect
-	github.com/nats-io/nkeys v0.4.18 // indirect
+	github.com/nats-io/jwt/v2 v2.9.1 // indirect
+	github.com/nats-io/nats-server/v2 v2.15.4 // indirect
+	github.com/nats-io/nkeys v0.5.1 // indirect
 	github.com/nats-io/nuid v1.0.1 // indirect
 	github.com/orcaman/concurrent-map v1.0.0 // indirect
+	github.com/pires/go-proxyproto v0.16.0 // indirect
 	github.com/pkg/errors v0.9.1 // indirect
 	github.com/planetscale/vtprotobuf v0.5.0 // indirect
 	github.com/prometheus/client_golang v1.18.0 // indirect

@@ -17,7 +17,7 @@ import (
 )
 
 // TestTypeScriptClient runs clients/ts against a gate, over a cut connection.
-// It needs Node.js 20.10 or later and a build of clients/ts.
+// It needs Node.js and a build of clients/ts.
 func TestTypeScriptClient(t *testing.T) {
 	testlevel.Landing(t, "starts processes")
 	node, err := exec.LookPath("node")
@@ -39,7 +39,7 @@ func TestTypeScriptClient(t *testing.T) {
 			require.NoError(t, err)
 		}
 	}
-	cmd := exec.CommandContext(t.Context(), node, "--experimental-websocket", "--no-warnings", "../clients/ts/test/interop.mjs", listenWebSocket(t, g), loginToken(player7))
+	cmd := exec.CommandContext(t.Context(), node, "../clients/ts/test/interop.mjs", listenWebSocket(t, g), loginToken(player7))
 	cmd.Stderr = os.Stderr
 	out, err := cmd.Output()
 	require.NoError(t, err)

@@ -1,10 +1,10 @@
 module github.com/troupe-go/troupe/gate
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/coder/websocket v1.8.17
-	github.com/pires/go-proxyproto v0.15.0
+	github.com/pires/go-proxyproto v0.16.0
 	github.com/stretchr/testify v1.12.1
 	github.com/troupe-go/troupe v0.0.0-20270105081136-4d6739c7736c
 	go.uber.org/goleak v1.3.0

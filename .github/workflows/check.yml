@@ -23,13 +23,13 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # The first three jobs are .ci/run. The others add the hot fix tests, and the other Go release.
-        targets: ${{ fromJSON(inputs.targets || '["test test-landing test-programs", "static compat test-readme", "web race-core", "test-hotfix", "test-go1.27"]') }}
+        # The first three jobs are .ci/run. The last adds the hot fix tests.
+        targets: ${{ fromJSON(inputs.targets || '["test test-landing test-programs", "static compat test-readme", "web race-core", "test-hotfix"]') }}
     runs-on: ${{ inputs.runner || 'ubuntu-latest' }}
     timeout-minutes: ${{ inputs.targets && 180 || 60 }}
     # .ci/setup installs Debian packages as root. Tests of full disks mount small file systems.
     container:
-      image: golang:1.26-bookworm
+      image: golang:1.27-bookworm
       env:
         GOCACHE: /go/cache
       options: --init --privileged --shm-size 2g
@@ -48,7 +48,7 @@ jobs:
           restore-keys: go-${{ runner.arch }}-${{ matrix.targets }}-
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - uses: actions/setup-dotnet@v5
         with:

@@ -12,4 +12,4 @@ jobs:
   full:
     uses: ./.github/workflows/check.yml
     with:
-      targets: '["ci-static", "ci-tests", "ci-servers", "ci-faults", "ci-go"]'
+      targets: '["ci-static", "ci-tests", "ci-servers", "ci-faults"]'

@@ -32,7 +32,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: 1.26.x
+          go-version: 1.27.x
       - name: Build the workspace without chaos, which needs Linux
         run: go list -f '{{if .GoFiles}}{{.ImportPath}}{{end}}' work | grep -v /troupe/chaos | xargs go build
       - name: Create, test and edit both games

@@ -29,7 +29,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: 1.26.x
+          go-version: 1.27.x
           cache: false
       - name: Install the published command
         run: go install "github.com/troupe-go/troupe/cmd/troupe@$GITHUB_REF_NAME"

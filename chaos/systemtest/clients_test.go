@@ -74,7 +74,7 @@ func TestTypeScript(t *testing.T) {
 	_, err := os.Stat("../../clients/ts/dist/account.js")
 	need(t, "npm run build in clients/ts", err == nil)
 	for _, address := range addresses(t) {
-		require.Equal(t, played, command(t, "", "node", "--experimental-websocket", "--no-warnings", "../../clients/ts/test/account.mjs", address))
+		require.Equal(t, played, command(t, "", "node", "../../clients/ts/test/account.mjs", address))
 	}
 }
 

@@ -1,8 +1,6 @@
 module github.com/troupe-go/troupe/cmd/troupe
 
-go 1.26.0
-
-require golang.org/x/tools v0.54.0
+go 1.27.0
 
 require (
 	github.com/armon/go-metrics v0.4.1 // indirect
@@ -30,6 +28,7 @@ require (
 	github.com/troupe-go/troupe/table/xlsx v0.0.0-20270105081136-4d6739c7736c
 	golang.org/x/mod v0.44.0
 	golang.org/x/sys v0.51.0
+	golang.org/x/tools v0.54.0
 )
 
 replace github.com/troupe-go/troupe => ../..

@@ -15,7 +15,7 @@ import (
 
 const toolModule = `module example.com/game
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/troupe-go/troupe v0.0.0

@@ -90,7 +90,7 @@ func has(t *testing.T, name, file, how string) bool {
 
 // nodePlayer plays with a build of clients/ts.
 func nodePlayer(dist string) func(*testing.T) *player {
-	return program("node", "--experimental-websocket", "--no-warnings", "../../clients/ts/test/player.mjs", dist)
+	return program("node", "../../clients/ts/test/player.mjs", dist)
 }
 
 // releasedTypeScript returns clients/ts as it was in a released commit: a client that is in an

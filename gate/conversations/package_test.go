@@ -75,7 +75,7 @@ func TestBrowserSocket(t *testing.T) {
 	}))
 	defer server.Close()
 	for _, platform := range []string{"browser", "minigame"} {
-		out, err := exec.CommandContext(t.Context(), "node", "--experimental-websocket", "--no-warnings",
+		out, err := exec.CommandContext(t.Context(), "node",
 			"../../clients/cs/Tests~/browser.mjs", "ws"+strings.TrimPrefix(server.URL, "http"), platform).CombinedOutput()
 		require.NoError(t, err, "%s: %s", platform, out)
 	}

@@ -189,7 +189,7 @@ func TestDuelInTypeScript(t *testing.T) {
 			out, err := exec.CommandContext(t.Context(), "node", filepath.Join(current, "node_modules/typescript/bin/tsc"), "--strict", "--noUnusedLocals",
 				"--erasableSyntaxOnly", "--skipLibCheck", "--target", "es2022", "--module", "nodenext", filepath.Join(dir, "talk.ts")).CombinedOutput()
 			require.NoError(t, err, "%s", out)
-			playDuel(t, true, "node", "--experimental-websocket", "--no-warnings", filepath.Join(dir, "duel.mjs"))
+			playDuel(t, true, "node", filepath.Join(dir, "duel.mjs"))
 		})
 	}
 }

@@ -107,7 +107,7 @@ var restart = []change{
 	{"assembly", "game/asm_amd64.s", "$7", "$8", "no asm_amd64.s assembly"},
 	{"Go instead of assembly", gameFile, "func Assembled() int64", "func Assembled() int64 { return 7 }", "no game.Assembled it has no Go body"},
 	{"an embedded file", "game/rules.txt", "rules", "no rules", "no rules.txt an embedded file"},
-	{"another version of a module", "go.mod", "go 1.26.0", "go 1.26.1", "no go.mod module dependencies"},
+	{"another version of a module", "go.mod", "go 1.27.0", "go 1.27.1", "no go.mod module dependencies"},
 	{"what made a variable", gameFile, "return []int64{1, 2, 3} }", "return []int64{3} }", "old game.Table was initialized at startup"},
 }
 

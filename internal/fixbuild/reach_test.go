@@ -65,9 +65,9 @@ func Arm() { Traps[0].Hit, Skills["ice"] = nil, skill(1) }
 func TestReportsWhatStaysOld(t *testing.T) {
 	dir := t.TempDir()
 	writeFiles(t, dir, map[string]string{
-		"go.work":             "go 1.26.0\nuse ./game\nuse ./event\n",
-		"game/go.mod":         "module example.com/game\ngo 1.26.0\n",
-		"event/go.mod":        "module example.com/event\ngo 1.26.0\n",
+		"go.work":             "go 1.27.0\nuse ./game\nuse ./event\n",
+		"game/go.mod":         "module example.com/game\ngo 1.27.0\n",
+		"event/go.mod":        "module example.com/event\ngo 1.27.0\n",
 		"game/rules/rules.go": rules,
 		"event/event.go":      "package event\nimport \"example.com/game/rules\"\n//go:noinline\nfunc Boss() int { return rules.Critical(5) }\n",
 		"game/main.go": "package main\nimport (\"example.com/event\"; \"example.com/game/rules\")\n" +

@@ -14,7 +14,8 @@ import (
 	"strings"
 )
 
-// testedGo has the Go releases with which CI tests hot fixes. docs/contributing/maintaining.md describes how to add one.
+// testedGo has the Go releases with which hot fixes have passed their tests. Only a program with an earlier troupe can be
+// built with Go 1.26. docs/contributing/maintaining.md describes how to add a release.
 var testedGo = []string{"go1.26", "go1.27"}
 
 // finalRelease matches a published release, with the suffixes of experiments and distributors. It does not match a

@@ -31,7 +31,7 @@ for (const name of await readdir(dir, { recursive: true })) {
 await edit("main.go", "go tool esbuild", "esbuild");
 const modules = (await readFile("../go.work", "utf8")).replace(/^\t(\.\S*)/gm, (_, module) => JSON.stringify(resolve("..", module)));
 await writeFile(join(dir, "go.work"), `${modules}\nuse .\n`);
-await writeFile(join(dir, "go.mod"), `module example.com/mygame\n\ngo 1.26.0\n\ntool ${tool}\n`);
+await writeFile(join(dir, "go.mod"), `module example.com/mygame\n\ngo 1.27.0\n\ntool ${tool}\n`);
 
 // The port must stay free between restarts. No other test uses this loopback address.
 const probe = new Server().listen(0, "127.0.0.109");

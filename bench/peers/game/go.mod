@@ -1,6 +1,6 @@
 module github.com/troupe-go/troupe/bench/peers/game
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/coder/websocket v1.8.17
@@ -35,7 +35,7 @@ require (
 	github.com/jackc/puddle/v2 v2.2.4 // indirect
 	github.com/mattn/go-colorable v0.1.13 // indirect
 	github.com/mattn/go-isatty v0.0.24 // indirect
-	github.com/pires/go-proxyproto v0.15.0 // indirect
+	github.com/pires/go-proxyproto v0.16.0 // indirect
 	go.etcd.io/bbolt v1.5.1 // indirect
 	golang.org/x/crypto v0.62.0 // indirect
 	golang.org/x/oauth2 v0.38.0 // indirect

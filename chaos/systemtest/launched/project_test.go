@@ -36,7 +36,7 @@ func newProject(t *testing.T) project {
 	root, err := filepath.Abs(repository)
 	require.NoError(t, err)
 	require.NoError(t, os.CopyFS(p.dir, os.DirFS(filepath.Join(root, starter))))
-	p.write("go.mod", "module mygame\n\ngo 1.26.0\n")
+	p.write("go.mod", "module mygame\n\ngo 1.27.0\n")
 	workspace := p.replace(p.read(root, "go.work"), "use (", "use (\n"+p.dir)
 	p.write("go.work", strings.ReplaceAll(workspace, "\n\t.", "\n\t"+root+"/."))
 	if sums, err := os.ReadFile(filepath.Join(root, "go.work.sum")); err == nil {

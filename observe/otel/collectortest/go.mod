@@ -1,6 +1,6 @@
 module github.com/troupe-go/troupe/observe/otel/collectortest
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/stretchr/testify v1.12.1
@@ -57,7 +57,7 @@ require (
 	github.com/modern-go/concurrent v0.0.0-20180306012644-bacd9c7ef1dd // indirect
 	github.com/modern-go/reflect2 v1.0.3-0.20250322232337-35a7c28c31ee // indirect
 	github.com/pierrec/lz4/v4 v4.1.35 // indirect
-	github.com/pires/go-proxyproto v0.15.0 // indirect
+	github.com/pires/go-proxyproto v0.16.0 // indirect
 	github.com/rs/cors v1.11.1 // indirect
 	github.com/troupe-go/troupe/gate v0.0.0-20270105081136-4d6739c7736c // indirect
 	go.etcd.io/bbolt v1.5.1 // indirect

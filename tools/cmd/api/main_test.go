@@ -20,11 +20,11 @@ func TestRun(t *testing.T) {
 		queue  = "package mq\nimport \"" + repo.RootPath + "/internal/x\"\ntype Queue struct{ x.Queue }\n"
 	)
 	released := map[string]string{
-		"go.work":         "go 1.26.0\nuse (\n.\n./mq\n)\n",
-		"go.mod":          "module " + repo.RootPath + "\ngo 1.26.0\n",
+		"go.work":         "go 1.27.0\nuse (\n.\n./mq\n)\n",
+		"go.mod":          "module " + repo.RootPath + "\ngo 1.27.0\n",
 		"a.go":            first,
 		"internal/x/x.go": "package x\ntype Queue struct{ Name string }\nfunc Private() {}\n",
-		"mq/go.mod":       "module " + repo.RootPath + "/mq\ngo 1.26.0\n",
+		"mq/go.mod":       "module " + repo.RootPath + "/mq\ngo 1.27.0\n",
 		"mq/a.go":         queue,
 		"examples/e/e.go": "package e\n",
 		"except.txt":      "",
@@ -59,7 +59,7 @@ func TestRun(t *testing.T) {
 		{"unused exception", "first,second", map[string]string{"except.txt": "# reason\nNew: removed\n"}, []string{"no comparison found", "New: removed"}},
 		{"exception without a reason", "first", map[string]string{"except.txt": "New: removed\n"}, []string{"no reason"}},
 		{"type error", "first", map[string]string{"a.go": second + "var V Missing\n"}, []string{"undefined: Missing"}},
-		{"module outside the workspace", "first", map[string]string{"go.work": "go 1.26.0\nuse .\n"}, []string{"go.work"}},
+		{"module outside the workspace", "first", map[string]string{"go.work": "go 1.27.0\nuse .\n"}, []string{"go.work"}},
 		{"unknown commit", "first,third", nil, []string{"commit third"}},
 		{"empty commit", "first,", nil, []string{"-since"}},
 	} {

@@ -26,9 +26,8 @@ const (
 	maxLinkedModules = 17  // modules that the root packages link, tests excluded
 )
 
-// goVersion is the oldest Go that all modules build with: one of the two that Go itself
-// supports.
-const goVersion = "1.26.0"
+// goVersion is the Go release that all modules require.
+const goVersion = "1.27.0"
 
 // banned may not appear among the root module's linked packages: drivers,
 // brokers and frameworks live in nested modules, and cgo nowhere.

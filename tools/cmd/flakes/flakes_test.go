@@ -61,7 +61,7 @@ func TestCrash(t *testing.T) {
 func sampleOptions(t *testing.T, source string) options {
 	t.Setenv("GOWORK", "off")
 	root := t.TempDir()
-	for name, content := range map[string]string{"go.mod": "module sample\ngo 1.26\n", "sample_test.go": source} {
+	for name, content := range map[string]string{"go.mod": "module sample\ngo 1.27\n", "sample_test.go": source} {
 		if err := os.WriteFile(filepath.Join(root, name), []byte(content), 0o600); err != nil {
 			t.Fatal(err)
 		}

@@ -16,10 +16,10 @@ func TestChangedInternalFunction(t *testing.T) {
 	root := t.TempDir()
 	file := func(text string) *fstest.MapFile { return &fstest.MapFile{Data: []byte(text)} }
 	err := os.CopyFS(root, fstest.MapFS{
-		"go.work":           file("go 1.26.0\nuse .\nuse ./cmd/troupe\n"),
-		"go.mod":            file("module " + repo.RootPath + "\ngo 1.26.0\n"),
+		"go.work":           file("go 1.27.0\nuse .\nuse ./cmd/troupe\n"),
+		"go.mod":            file("module " + repo.RootPath + "\ngo 1.27.0\n"),
 		"internal/x/x.go":   file("package x; func Merge() {}; const Gold = 1"),
-		"cmd/troupe/go.mod": file("module " + repo.RootPath + "/cmd/troupe\ngo 1.26.0\n"),
+		"cmd/troupe/go.mod": file("module " + repo.RootPath + "/cmd/troupe\ngo 1.27.0\n"),
 		"cmd/troupe/internal/scaffold/_game/game_test.go": file(`package game; import ("testing"; "` + repo.RootPath + `/internal/x")
 			func TestPlay(t *testing.T) { if x.Gold != 1 { t.Error("wrong gold") } }`),
 		"cmd/troupe/main.go": file(`package main; import "` + repo.RootPath + `/internal/x"; func main() { x.Merge() }`),

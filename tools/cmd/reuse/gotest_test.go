@@ -8,13 +8,13 @@ import "testing"
 
 // workspace has a test that reads a file of another module, builds and starts a program, and reads a variable.
 var workspace = map[string]string{
-	"go.work":         "go 1.26.0\nuse ./game\nuse ./other\n",
-	"other/go.mod":    "module other\ngo 1.26.0\n",
+	"go.work":         "go 1.27.0\nuse ./game\nuse ./other\n",
+	"other/go.mod":    "module other\ngo 1.27.0\n",
 	"other/data.txt":  "good",
 	"other/early.txt": "good",
 	"other/README.md": "",
 	"other/main.go":   "package main\nfunc main() { print(`good`) }\n",
-	"game/go.mod":     "module game\ngo 1.26.0\n",
+	"game/go.mod":     "module game\ngo 1.27.0\n",
 	"game/game_test.go": `package game
 
 import (

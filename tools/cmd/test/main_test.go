@@ -15,7 +15,7 @@ import (
 const top = "../../.."
 
 var sample = map[string]string{
-	"go.mod": "module sample\ngo 1.26\n",
+	"go.mod": "module sample\ngo 1.27\n",
 	"good/good_test.go": `package good
 
 import "testing"

@@ -63,7 +63,7 @@ func TestSourcesOutsideTheFolder(t *testing.T) {
 	t.Setenv("GOWORK", "off")
 	root := t.TempDir()
 	write(t, root, map[string]string{
-		"game/go.mod":  "module game\n\ngo 1.26\n\nrequire lib v0.0.0\n\nreplace lib => ../lib\n",
+		"game/go.mod":  "module game\n\ngo 1.27\n\nrequire lib v0.0.0\n\nreplace lib => ../lib\n",
 		"game/main.go": "package main\n\nimport (\n_ \"game/linked\"\n_ \"lib/rules\"\n)\n",
 		"shared/a.go":  "package linked\n", "lib/go.mod": "module lib\n", "lib/rules/a.go": "package rules\n\n//go:embed *.txt\n",
 	})
@@ -120,7 +120,7 @@ func TestRun(t *testing.T) {
 		t.Errorf("in an empty folder: exit code %d", got)
 	}
 	out.await(t, "not a main package")
-	write(t, dir, map[string]string{"go.mod": "module game\n\ngo 1.26\n", "main.go": program, "word.proto": "one"})
+	write(t, dir, map[string]string{"go.mod": "module game\n\ngo 1.27\n", "main.go": program, "word.proto": "one"})
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	go func() { code <- Run(ctx, dir, []string{"-flag"}, out, out) }()
@@ -147,7 +147,7 @@ func TestGeneratedFileCausesNoSecondBuild(t *testing.T) {
 	t.Setenv("GOWORK", "off")
 	out := new(transcript)
 	d := &session{pkg: ".", sources: sources{dir: t.TempDir()}, temp: t.TempDir(), stdout: out, stderr: out}
-	write(t, d.sources.dir, map[string]string{"go.mod": "module game\n\ngo 1.26\n", "main.go": program + "var _ = missing\n", "word.proto": "one"})
+	write(t, d.sources.dir, map[string]string{"go.mod": "module game\n\ngo 1.27\n", "main.go": program + "var _ = missing\n", "word.proto": "one"})
 	d.update(t.Context(), d.sources.scan(), nil)
 	if builds := strings.Count(out.text, "undefined: missing"); builds != 1 {
 		t.Errorf("%d builds:\n%s", builds, out.text)
@@ -162,7 +162,7 @@ func updateWithGenerator(t *testing.T, dir, script string, edited ...string) (ru
 	out := new(transcript)
 	d := &session{pkg: ".", sources: sources{dir: dir}, temp: t.TempDir(), stdout: out, stderr: out}
 	write(t, dir, map[string]string{
-		"go.mod": "module game\n\ngo 1.26\n", "word.proto": "one",
+		"go.mod": "module game\n\ngo 1.27\n", "word.proto": "one",
 		"main.go":     program + "var _ = missing\n\n//go:generate sh generate.sh\n",
 		"generate.sh": "echo >>runs; run=$(($(wc -l <runs)))\n" + script,
 	})
@@ -243,7 +243,7 @@ func TestEndOfCommandStopsItsGenerator(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			dir, generator := t.TempDir(), newObserver(t)
 			source := fmt.Sprintf("package main\n\n//go:generate %q generator %s\n", self, generator.Addr())
-			write(t, dir, map[string]string{"go.mod": "module game\n\ngo 1.26\n", "main.go": source})
+			write(t, dir, map[string]string{"go.mod": "module game\n\ngo 1.27\n", "main.go": source})
 			command := startCommand(t, dir, io.Discard, c.args)
 			generator.awaitStart()
 			require.NoError(t, command.Process.Signal(c.signal))
@@ -257,7 +257,7 @@ func TestKilledCommandStopsItsServer(t *testing.T) {
 	testlevel.Long(t, "builds programs")
 	for _, args := range [][]string{{os.Args[0]}, throughGo(t)} {
 		dir, out := t.TempDir(), new(transcript)
-		write(t, dir, map[string]string{"go.mod": "module game\n\ngo 1.26\n", "main.go": program, "word.proto": "one"})
+		write(t, dir, map[string]string{"go.mod": "module game\n\ngo 1.27\n", "main.go": program, "word.proto": "one"})
 		command := startCommand(t, dir, out, args)
 		if !strings.Contains(out.await(t, "running one"), "started after") {
 			out.await(t, "started after")

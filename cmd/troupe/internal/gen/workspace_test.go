@@ -58,7 +58,7 @@ func newWorkspace(t *testing.T, files []txtar.File) workspace {
 		return strconv.Quote(filepath.Join(root, strings.TrimSpace(dir)))
 	})
 	w.write("go.work", modules+"\nuse .\n")
-	w.write("go.mod", "module example.com/game\n\ngo 1.26.0\n")
+	w.write("go.mod", "module example.com/game\n\ngo 1.27.0\n")
 	for _, f := range files {
 		w.write(f.Name, string(f.Data))
 	}

@@ -24,7 +24,7 @@ import (
 const (
 	rootModule = "github.com/troupe-go/troupe"
 	toolModule = rootModule + "/cmd/troupe"
-	goVersion  = "1.26.0"
+	goVersion  = "1.27.0"
 )
 
 // goMod is completed by go mod tidy. web/build.mjs checks that it uses the same esbuild.

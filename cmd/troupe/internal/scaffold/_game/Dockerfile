@@ -1,7 +1,7 @@
 # README.md has the commands that build and run this image.
 # If Go gets troupe from a clone or a local copy, the build cannot download it: first run "go mod vendor", and commit vendor/.
 # The file has no cache mount and declares no volume, because some hosting platforms refuse them.
-FROM golang:1.26 AS build
+FROM golang:1.27 AS build
 WORKDIR /src
 COPY . .
 RUN CGO_ENABLED=0 go build -trimpath -tags timetzdata -o /out/mygame . && \
