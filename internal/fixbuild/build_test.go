@@ -99,6 +99,7 @@ var restart = []change{
 	{"another receiver", gameFile, "func (w Wolf) Size()", "func (w *Wolf) Size()", "no game.Wolf.Size exported method removed"},
 	{"a generic function", gameFile, "return len(m) }", "return len(m) + 1 }", "no game.Map generic"},
 	{"a method of a generic type", gameFile, "return b.v }", "return *new(T) }", "no game.(*Box).Get generic"},
+	{"a generic method", gameFile, "{ return len(list) }", "{ return len(list) + 1 }", "no game.(*Wolf).Count generic"},
 	{"an init", gameFile, "{ Start++ }", "{ Start += 2 }", "no game.init (game.go, 1) init functions"},
 	{"a new init", gameFile, "", "func init() { Start++ }\n", "no game.init (game.go, 2) init functions"},
 	{"package main", "server/main.go", "held := probe.Hold()", "held := probe.Hold() // \n	_ = held", "no main.main package main"},

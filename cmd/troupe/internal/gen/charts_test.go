@@ -72,6 +72,9 @@ func (w *Wolf) walk(pace float32) {}
 //troupe:chart
 func (w *Wolf) look() (int, error) { return 0, nil }
 
+//troupe:chart
+func (w *Wolf) sniff[T any]() {}
+
 //troupe:event
 type Night int
 `)
@@ -84,6 +87,7 @@ type Night int
 		"Wolf.Howl: exported methods of actors are handlers", "alone: //troupe:chart applies only to methods",
 		"Wolf.eat: charts do not support values of type []string", "Wolf.walk: //troupe:param far: there is no such parameter",
 		"Wolf.look: a chart function has at most one result", "Night: //troupe:event applies only to structs",
+		"Wolf.sniff: a chart function cannot have type parameters",
 	} {
 		if !strings.Contains(err.Error(), text) {
 			t.Errorf("no error with %q in\n%v", text, err)

@@ -119,6 +119,9 @@ func (s *scanner) chartFunc(decl *ast.FuncDecl) *model.ChartFunc {
 	case !ok || named.TypeParams().Len() > 0:
 		s.errs.add(pos, "%s: charts do not support generic types", fn.Name())
 		return nil
+	case sig.TypeParams().Len() > 0:
+		s.errs.add(pos, "%s.%s: a chart function cannot have type parameters", named.Obj().Name(), fn.Name())
+		return nil
 	case fn.Exported() && embedsActor(named):
 		s.errs.add(pos, "%s.%s: exported methods of actors are handlers; a chart function must be unexported", named.Obj().Name(), fn.Name())
 		return nil

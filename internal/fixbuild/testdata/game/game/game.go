@@ -193,6 +193,8 @@ type Box[T any] struct{ v T }
 
 func (b *Box[T]) Get() T { return b.v }
 
+func (w *Wolf) Count[T any](list []T) int { return len(list) }
+
 func Local() int {
 	type pair struct{ a, b int }
 	return pair{1, 2}.a
