@@ -139,7 +139,7 @@ type collector struct {
 
 func collecting[A any](number int32) *Method[A, struct{}] {
 	return &Method[A, struct{}]{
-		MethodInfo: MethodInfo{Name: "Collect" + strconv.Itoa(int(number)), Number: number},
+		Name: "Collect" + strconv.Itoa(int(number)), Number: number,
 		Invoke: func(_ context.Context, self any, args *A, _ *struct{}) error {
 			c := self.(*collector)
 			if c.gate != nil {
@@ -267,7 +267,7 @@ type doer struct{ Actor }
 type doArgs struct{ Run func() error }
 
 var doMethod = Method[doArgs, addReply]{
-	MethodInfo: MethodInfo{Name: "Do", Number: 1},
+	Name: "Do", Number: 1,
 	Invoke: func(_ context.Context, _ any, a *doArgs, r *addReply) error {
 		r.N = 7
 		return a.Run()
@@ -494,8 +494,8 @@ func (*outdatedInherited) TroupeMethods() []AnyMethod {
 
 func newPing[A any](number int32) AnyMethod {
 	return &Method[A, wire.Empty]{
-		MethodInfo: MethodInfo{Name: "Ping", Number: number},
-		Invoke:     func(context.Context, any, *A, *wire.Empty) error { return nil },
+		Name: "Ping", Number: number,
+		Invoke: func(context.Context, any, *A, *wire.Empty) error { return nil },
 	}
 }
 
@@ -510,7 +510,7 @@ func TestOutdatedSharedCodeIsRefused(t *testing.T) {
 type breaking struct{ Actor }
 
 var breakMethod = Method[addArgs, addReply]{
-	MethodInfo: MethodInfo{Name: "Break", Number: 1},
+	Name: "Break", Number: 1,
 	Invoke: func(_ context.Context, self any, args *addArgs, reply *addReply) error {
 		if args.D < 0 {
 			_ = self.(*counter) // as a dispatcher of another type would

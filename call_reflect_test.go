@@ -265,15 +265,15 @@ func (*retyped) Buy(context.Context, int64) (int64, error) { return 0, nil }
 
 func (*renamed) TroupeMethods() []AnyMethod {
 	return []AnyMethod{&Method[renamedQuitArgs, renamedQuitReply]{
-		MethodInfo: MethodInfo{Name: "Quit", Number: 1},
-		Invoke:     func(context.Context, any, *renamedQuitArgs, *renamedQuitReply) error { return nil },
+		Name: "Quit", Number: 1,
+		Invoke: func(context.Context, any, *renamedQuitArgs, *renamedQuitReply) error { return nil },
 	}}
 }
 
 func (*retyped) TroupeMethods() []AnyMethod {
 	return []AnyMethod{&Method[retypedBuyArgs, retypedBuyReply]{
-		MethodInfo: MethodInfo{Name: "Buy", Number: 1},
-		Invoke:     func(context.Context, any, *retypedBuyArgs, *retypedBuyReply) error { return nil },
+		Name: "Buy", Number: 1,
+		Invoke: func(context.Context, any, *retypedBuyArgs, *retypedBuyReply) error { return nil },
 	}}
 }
 

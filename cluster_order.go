@@ -163,7 +163,7 @@ const (
 // flushMethod is an empty message. Its reply proves that all earlier messages on the same route
 // have reached the actor's mailbox. It does not activate a virtual actor.
 var flushMethod = (&Method[struct{}, struct{}]{
-	MethodInfo: MethodInfo{Name: "flush", Number: flushNumber, Access: AccessSystem},
+	Name: "flush", Number: flushNumber, Access: AccessSystem,
 	Invoke:     func(context.Context, any, *struct{}, *struct{}) error { return nil },
 	AppendArgs: func(b []byte, _ *struct{}) []byte { return b },
 	ParseArgs:  func([]byte, *struct{}) error { return nil },

@@ -21,8 +21,8 @@ type pins struct {
 
 // pinMethod is handled by onPin on arrival, because the actor is not there yet.
 var pinMethod = &Method[struct{}, struct{}]{
-	MethodInfo: MethodInfo{Name: "pin", Number: pinNumber},
-	Invoke:     func(context.Context, any, *struct{}, *struct{}) error { return ErrUnknownMethod },
+	Name: "pin", Number: pinNumber,
+	Invoke: func(context.Context, any, *struct{}, *struct{}) error { return ErrUnknownMethod },
 }
 
 // pinBeforeMove tells node that it must keep the actor of c, if rebalance would move that actor away again.

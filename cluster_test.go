@@ -224,7 +224,7 @@ func waitingAt(from int64, ways ...uint64) envelope {
 	return envelope{m: hearMethod, meta: m}
 }
 
-var hearMethod = (&Method[struct{}, struct{}]{MethodInfo: MethodInfo{Name: "Hear", Number: 1}}).untyped()
+var hearMethod = (&Method[struct{}, struct{}]{Name: "Hear", Number: 1}).untyped()
 
 // TestSentBefore: which of two messages of a sender is the earlier one (D9).
 func TestSentBefore(t *testing.T) {

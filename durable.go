@@ -332,15 +332,15 @@ type takeArgs struct {
 
 // takeMethod is a handler that every kind has.
 var takeMethod = &Method[takeArgs, Taken]{
-	MethodInfo: MethodInfo{Name: "durable", Number: takeNumber},
-	Invoke:     takeIn,
+	Name: "durable", Number: takeNumber,
+	Invoke: takeIn,
 }
 
 // takePartitionMethod is takeMethod for the messages of a partition. Older versions refuse its number.
 // They would take the offsets for those of the main stream, and then skip its messages.
 var takePartitionMethod = &Method[takeArgs, Taken]{
-	MethodInfo: MethodInfo{Name: "durable", Number: takePartitionNumber},
-	Invoke:     takeIn,
+	Name: "durable", Number: takePartitionNumber,
+	Invoke: takeIn,
 }
 
 // takeIn processes a batch of durable messages on the receiver's turn.

@@ -18,8 +18,8 @@ func TestDurableJSONIsExact(t *testing.T) {
 	type args struct{ O order }
 	var got order
 	m := (&Method[args, struct{}]{
-		MethodInfo: MethodInfo{Name: "Grant", Number: 1, Durable: true, ArgNames: []string{"o"}},
-		Invoke:     func(_ context.Context, _ any, a *args, _ *struct{}) error { got = a.O; return nil },
+		Name: "Grant", Number: 1, Durable: true, ArgNames: []string{"o"},
+		Invoke: func(_ context.Context, _ any, a *args, _ *struct{}) error { got = a.O; return nil },
 	}).untyped()
 	require.NoError(t, m.prepare())
 	k := &kind{byName: map[string]erased{"Grant": m}}

@@ -155,8 +155,7 @@ var ErrBusy error = &sentinel{code: 33, text: "troupe: busy, try again later", c
 
 // codeOf returns the code of one of the errors above, 0 for any other.
 func codeOf(err error) Code {
-	var s *sentinel
-	if errors.As(err, &s) {
+	if s, ok := errors.AsType[*sentinel](err); ok {
 		return s.code
 	}
 	return 0
@@ -246,8 +245,7 @@ type handlerError struct{ err error }
 
 // ofHandler returns err, or a handlerError if there is a CallError in it.
 func ofHandler(err error) error {
-	var inner *CallError
-	if !errors.As(err, &inner) {
+	if _, ok := errors.AsType[*CallError](err); !ok {
 		return err
 	}
 	return &handlerError{err}
@@ -322,12 +320,10 @@ func (e *CycleError) Unwrap() error { return ErrCallCycle }
 
 // errorCode returns the code and text under which err crosses nodes.
 func errorCode(err error) (code Code, user int32, text string) {
-	var s *sentinel
-	if errors.As(err, &s) {
+	if s, ok := errors.AsType[*sentinel](err); ok {
 		return s.code, 0, err.Error()
 	}
-	var c Coder
-	if errors.As(err, &c) {
+	if c, ok := errors.AsType[Coder](err); ok {
 		return CodeUser, c.ErrorCode(), err.Error()
 	}
 	switch {

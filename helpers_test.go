@@ -164,7 +164,7 @@ type (
 )
 
 var addMethod = Method[addArgs, addReply]{
-	MethodInfo: MethodInfo{Name: "Add", Number: 1},
+	Name: "Add", Number: 1,
 	Invoke: func(_ context.Context, self any, a *addArgs, r *addReply) error {
 		c := self.(*adder)
 		c.n += a.D

@@ -33,7 +33,7 @@ func (p *recordedPurse) OnActivate(ctx context.Context) error { return p.doc.Loa
 func (*recordedPurse) TroupeMethods() []troupe.AnyMethod { return []troupe.AnyMethod{recordedEarn} }
 
 var recordedEarn = &troupe.Method[struct{}, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "Earn", Number: 1, Step: true},
+	Name: "Earn", Number: 1, Step: true,
 	Invoke: func(_ context.Context, self any, _, _ *struct{}) error {
 		self.(*recordedPurse).doc.Data.Gold++
 		return nil

@@ -115,7 +115,7 @@ var visitAllMethod = newVisitMethod(visitAllNumber)
 
 func newVisitMethod(number int32) *Method[txn.Visit, txn.Visited] {
 	return &Method[txn.Visit, txn.Visited]{
-		MethodInfo: MethodInfo{Name: "job", Number: number, ArgNames: []string{"step", "args", "job", "floor", "trial"}, Secret: []string{"args"}},
+		Name: "job", Number: number, ArgNames: []string{"step", "args", "job", "floor", "trial"}, Secret: []string{"args"},
 		Invoke: func(ctx context.Context, self any, v *txn.Visit, reply *txn.Visited) (err error) {
 			*reply, err = visitServer(self.(ActorHolder).actorBase().cell).serveVisit(ctx, v)
 			return err

@@ -90,7 +90,7 @@ func (c *cell) runCallBack(e envelope, m *meta) (reply pointer, ran bool, err er
 	defer interrupt(c)()
 	outer := c.turn
 	defer func() { c.turn = outer }()
-	t := &runner{job: job{env: e}, isCallBack: true, meta: m}
+	t := &runner{env: e, isCallBack: true, meta: m}
 	c.turn = t
 	tc := t.newTurnContext(c, m)
 	defer tc.end()

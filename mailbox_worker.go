@@ -168,7 +168,7 @@ func (t *workerRunner) yieldToCallers(c *cell) {
 // The message fails as if the handler had panicked.
 func (t *workerRunner) Exited() {
 	ended := t.runner
-	t.runner = runner{job: job{cell: ended.cell}}
+	t.runner = runner{cell: ended.cell}
 	c, p := ended.cell, ended.exited
 	if c == nil || p == nil {
 		return

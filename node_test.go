@@ -195,8 +195,8 @@ type wakeArgs struct{}
 
 // wake is a method by which a test meets an actor in its turn.
 var wake = &Method[wakeArgs, struct{}]{
-	MethodInfo: MethodInfo{Name: "Wake", Number: 90},
-	Invoke:     func(context.Context, any, *wakeArgs, *struct{}) error { return nil },
+	Name: "Wake", Number: 90,
+	Invoke: func(context.Context, any, *wakeArgs, *struct{}) error { return nil },
 }
 
 // insider calls what must not be called from where it is.

@@ -617,8 +617,7 @@ func (e *CronError) Unwrap() error { return ErrBadCron }
 // looked up in the system's database, which can mean reading a file.
 func ParseCron(spec string, loc *time.Location) (CronSchedule, error) {
 	schedule, err := cron.Parse(spec, loc)
-	var bad *cron.Error
-	if errors.As(err, &bad) {
+	if bad, ok := errors.AsType[*cron.Error](err); ok {
 		return CronSchedule{}, &CronError{Spec: bad.Spec, Field: bad.Field, Column: bad.Column, Reason: bad.Reason}
 	}
 	return CronSchedule{schedule}, err

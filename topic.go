@@ -45,7 +45,7 @@ func Subscribe[M any](a ActorHolder, topic string, fn func(ctx context.Context, 
 	base := a.actorBase()
 	s := &subscription{topic: topic, cell: c, base: base}
 	m := &Method[topicArgs[M], struct{}]{
-		MethodInfo: MethodInfo{Name: topic},
+		Name: topic,
 		Invoke: func(ctx context.Context, self any, m *topicArgs[M], _ *struct{}) error {
 			if !s.ended.Load() && self.(ActorHolder).actorBase() == base {
 				fn(ctx, m.Message)

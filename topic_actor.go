@@ -176,7 +176,7 @@ const (
 )
 
 var topicMessageMethod = &Method[topicMessage, struct{}]{
-	MethodInfo: MethodInfo{Name: "topic message", Number: topicMessageNumber},
+	Name: "topic message", Number: topicMessageNumber,
 	Invoke: func(ctx context.Context, self any, m *topicMessage, _ *struct{}) error {
 		topicHandler(self.(ActorHolder).actorBase().cell).onTopicMessage(ctx, m)
 		return nil
@@ -184,7 +184,7 @@ var topicMessageMethod = &Method[topicMessage, struct{}]{
 }
 
 var topicControlMethod = &Method[topicControl, struct{}]{
-	MethodInfo: MethodInfo{Name: "topic subscription", Number: topicControlNumber},
+	Name: "topic subscription", Number: topicControlNumber,
 	Invoke: func(_ context.Context, self any, m *topicControl, _ *struct{}) error {
 		topicHandler(self.(ActorHolder).actorBase().cell).onTopicControl(m)
 		return nil

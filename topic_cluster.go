@@ -43,8 +43,8 @@ type topicHandOver struct {
 
 // topicHandOverMethod is handled by onHandOver on arrival, because the actor is not there yet.
 var topicHandOverMethod = &Method[topicHandOver, struct{}]{
-	MethodInfo: MethodInfo{Name: "topic hand-over", Number: topicHandOverNumber},
-	Invoke:     func(context.Context, any, *topicHandOver, *struct{}) error { return ErrUnknownMethod },
+	Name: "topic hand-over", Number: topicHandOverNumber,
+	Invoke: func(context.Context, any, *topicHandOver, *struct{}) error { return ErrUnknownMethod },
 }
 
 // handOverWait limits how long a move waits for the subscribers, and then for a next node that

@@ -114,7 +114,7 @@ func (f *fanOut) groupOf(link *peerLink) *fanOutGroup {
 // Mixed clusters: that includes actors on nodes of 3ea76194 and earlier. Release 1.1 may delete the checks
 // of features.fanOut.
 func (c *cell) takeForFanOut() (*peerLink, frame.Receiver) {
-	receiver := frame.Receiver{Ref: frame.Ref{Kind: c.kind.hash, ID: c.key.ID, Name: c.name()}}
+	receiver := frame.Receiver{Kind: c.kind.hash, ID: c.key.ID, Name: c.name()}
 	if !c.kind.clustered {
 		return c.foreignFanOutLink(), receiver
 	}

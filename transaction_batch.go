@@ -51,7 +51,7 @@ func commitWithWaiting(ctx context.Context, c *cell, leader *txRequest) (txResul
 	ctx, cancel := leader.withReserve(ctx)
 	defer cancel()
 	for {
-		b := txBatch{participation: participation{cell: c}, backlog: backlog}
+		b := txBatch{cell: c, backlog: backlog}
 		result, err := b.run(ctx, leader)
 		if err != nil || result.Committed || len(b.followers) == 0 || b.panicked {
 			return result, err

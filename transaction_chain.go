@@ -102,7 +102,7 @@ func (*notCommittedError) RolledBack() bool { return true }
 
 // txMethod is a handler that every kind has.
 var txMethod = &Method[txRequest, txResult]{
-	MethodInfo: MethodInfo{Name: "transaction", Number: txNumber},
+	Name: "transaction", Number: txNumber,
 	Invoke: func(ctx context.Context, self any, request *txRequest, result *txResult) (err error) {
 		*result, err = txServer(self.(ActorHolder).actorBase().cell).serveSteps(ctx, request)
 		return err

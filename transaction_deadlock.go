@@ -173,7 +173,7 @@ type txProbeReply struct {
 
 // txProbeMethod is answered on arrival, without the actor's turn.
 var txProbeMethod = &Method[txProbe, txProbeReply]{
-	MethodInfo: MethodInfo{Name: "transaction probe", Number: txProbeNumber},
+	Name: "transaction probe", Number: txProbeNumber,
 	// A probe gets the turn if the actor turns out to be on the sender's node. The actor is not waiting then.
 	Invoke: func(_ context.Context, _ any, _ *txProbe, reply *txProbeReply) error {
 		reply.Here = true

@@ -237,7 +237,7 @@ func registerErasure(k *kind) error {
 		return nil
 	}
 	method := &Method[struct{}, struct{}]{
-		MethodInfo: MethodInfo{Name: wakeup.EraseHandler, Number: eraseNumber},
+		Name: wakeup.EraseHandler, Number: eraseNumber,
 		Invoke: func(ctx context.Context, self any, _, _ *struct{}) error {
 			c := self.(ActorHolder).actorBase().cell
 			e, err := handler.setArgs(nil)

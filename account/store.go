@@ -64,7 +64,7 @@ type replaceArgs struct {
 }
 
 var replaceMethod = &troupe.Method[replaceArgs, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "Replace", Number: 1, Step: true, ArgNames: []string{"next", "complete"}, Secret: []string{"next"}},
+	Name: "Replace", Number: 1, Step: true, ArgNames: []string{"next", "complete"}, Secret: []string{"next"},
 	Invoke: func(_ context.Context, self any, args *replaceArgs, _ *struct{}) error {
 		data := &self.(*accountActor).doc.Data
 		if args.Next.Version != data.Version+1 {
@@ -82,8 +82,8 @@ var replaceMethod = &troupe.Method[replaceArgs, struct{}]{
 //
 // Mixed clusters: for nodes of 47e34258. Release 1.1 may stop sending it, and 1.2 may delete it.
 var importMethod = &troupe.Method[replaceArgs, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "Import", Number: 2, Step: true, ArgNames: replaceMethod.ArgNames, Secret: replaceMethod.Secret},
-	Invoke:     replaceMethod.Invoke,
+	Name: "Import", Number: 2, Step: true, ArgNames: replaceMethod.ArgNames, Secret: replaceMethod.Secret,
+	Invoke: replaceMethod.Invoke,
 }
 
 var accountMethods = []troupe.AnyMethod{replaceMethod, importMethod}
@@ -105,7 +105,7 @@ func (*claimActor) TroupeMethods() []troupe.AnyMethod { return claimMethods }
 type moveArgs struct{ From, To int64 }
 
 var moveMethod = &troupe.Method[moveArgs, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "Move", Number: 1, Step: true, ArgNames: []string{"from", "to"}},
+	Name: "Move", Number: 1, Step: true, ArgNames: []string{"from", "to"},
 	Invoke: func(_ context.Context, self any, args *moveArgs, _ *struct{}) error {
 		data := &self.(*claimActor).doc.Data
 		if data.Account == args.From {

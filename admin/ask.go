@@ -202,8 +202,7 @@ func (d *Desk) askNode(ctx context.Context, node string, q asked) Answer {
 	a, begun := Answer{Node: node}, time.Now()
 	a.Err = troupe.CallFrom(ctx, d.node.WhileDraining(), to, "Ask", &a.body, q)
 	a.Took = time.Since(begun)
-	var call *troupe.CallError
-	if errors.As(a.Err, &call) {
+	if call, ok := errors.AsType[*troupe.CallError](a.Err); ok {
 		a.Err = call.Err // the operator needs the cause, not the name of the internal call
 	}
 	return a

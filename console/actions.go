@@ -85,8 +85,7 @@ func (c *console) call(r *http.Request) (any, error) {
 		return string(show.JSON(result, 1<<10)), err
 	})
 	err = cmp.Or(refusal, err)
-	var failed *troupe.CallError
-	if errors.As(err, &failed) {
+	if failed, ok := errors.AsType[*troupe.CallError](err); ok {
 		err = failed.Err // the user knows the actor and the handler
 	}
 	if method != nil && errors.Is(err, troupe.ErrBadArguments) {

@@ -72,7 +72,7 @@ func (c *console) actor(r *http.Request) (any, error) {
 		right = admin.Operate
 	}
 	_, denied := c.desk.Check(r, admin.Act{Right: right, Ref: ref})
-	a := Actor{Actor: admin.FormatRef(ref), ActorInfo: troupe.ActorInfo{Documents: []troupe.Document{}}, Faults: []Fault{}}
+	a := Actor{Actor: admin.FormatRef(ref), Documents: []troupe.Document{}, Faults: []Fault{}}
 	err = c.desk.Ask(r.Context(), ref, askActor, denied == nil, &a)
 	if errors.Is(err, admin.ErrNowhere) || errors.Is(err, troupe.ErrNoActor) {
 		err = nil

@@ -28,8 +28,8 @@ func healthy() *Cluster {
 				{Name: "zone", Active: 8, Rate: 7000},
 			},
 			Busy: []Busy{
-				{Busy: troupe.Busy{Share: 0.97, Queued: 3}, Actor: "zone/3", Wait: 3 * time.Millisecond},
-				{Busy: troupe.Busy{Share: 0.3, For: 5 * time.Second}, Actor: "zone/4"},
+				{Share: 0.97, Queued: 3, Actor: "zone/3", Wait: 3 * time.Millisecond},
+				{Share: 0.3, For: 5 * time.Second, Actor: "zone/4"},
 			},
 			Saving: &Saving{Pending: 300, Oldest: time.Second, Slow: 50 * time.Millisecond},
 		})
@@ -123,7 +123,7 @@ func TestRules(t *testing.T) {
 		{"certificate", "of n1 has expired", func(c *Cluster) { c.Nodes[0].Health.CertificateEnds = evening.Add(-time.Hour) }},
 		{"route", "n2 has no connection to n3", func(c *Cluster) { c.Nodes[1].Health.NoRouteTo = "n3" }},
 		{"stuck", "zone/4 is stuck", func(c *Cluster) {
-			c.Nodes[2].Busy[1] = Busy{Busy: troupe.Busy{Share: 1, For: 38 * time.Second, Queued: 9}, Actor: "zone/4", Stuck: true}
+			c.Nodes[2].Busy[1] = Busy{Share: 1, For: 38 * time.Second, Queued: 9, Actor: "zone/4", Stuck: true}
 		}},
 		{"wait", "Messages to zone/3 wait 400 ms", func(c *Cluster) { c.Nodes[2].Busy[0].Wait = 400 * time.Millisecond }},
 		{"late", "n1 is overloaded", func(c *Cluster) { c.Nodes[0].Health.Line = 2 * time.Second }},

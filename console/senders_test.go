@@ -29,7 +29,7 @@ type payArgs struct{ Gold int64 }
 
 var (
 	payMethod = &troupe.Method[payArgs, struct{}]{
-		MethodInfo: troupe.MethodInfo{Name: "Pay", Number: 1, Durable: true, ArgNames: []string{"gold"}},
+		Name: "Pay", Number: 1, Durable: true, ArgNames: []string{"gold"},
 		Invoke: func(_ context.Context, _ any, args *payArgs, _ *struct{}) error {
 			if args.Gold < 0 {
 				return errors.New("negative")
@@ -38,8 +38,8 @@ var (
 		},
 	}
 	waveMethod = &troupe.Method[struct{}, struct{}]{
-		MethodInfo: troupe.MethodInfo{Name: "Wave", Number: 2, Access: troupe.AccessClient},
-		Invoke:     func(context.Context, any, *struct{}, *struct{}) error { return nil },
+		Name: "Wave", Number: 2, Access: troupe.AccessClient,
+		Invoke: func(context.Context, any, *struct{}, *struct{}) error { return nil },
 	}
 )
 

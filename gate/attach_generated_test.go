@@ -26,13 +26,13 @@ type (
 
 var veteranMethods = []troupe.AnyMethod{
 	&troupe.Method[veteranSessionArgs, struct{}]{
-		MethodInfo: troupe.MethodInfo{Name: gate.SessionMethod, Number: 1},
-		Invoke:     func(context.Context, any, *veteranSessionArgs, *struct{}) error { return nil },
+		Name: gate.SessionMethod, Number: 1,
+		Invoke: func(context.Context, any, *veteranSessionArgs, *struct{}) error { return nil },
 	},
 	&troupe.Method[veteranFrameArgs, struct{}]{
-		MethodInfo: troupe.MethodInfo{Name: "Frame", Number: 2},
-		Invoke:     func(context.Context, any, *veteranFrameArgs, *struct{}) error { return nil },
-		ParseArgs:  func([]byte, *veteranFrameArgs) error { return nil },
+		Name: "Frame", Number: 2,
+		Invoke:    func(context.Context, any, *veteranFrameArgs, *struct{}) error { return nil },
+		ParseArgs: func([]byte, *veteranFrameArgs) error { return nil },
 	},
 }
 

@@ -165,7 +165,7 @@ type typesArgs struct {
 }
 
 var typesMethod = &troupe.Method[typesArgs, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "Types", Number: 14},
+	Name: "Types", Number: 14,
 	Invoke: func(_ context.Context, self any, args *typesArgs, _ *struct{}) error {
 		if c, ok := troupe.Service[*Cluster](self.(troupe.Caller)); ok {
 			c.types.add(args.Kind, args.Types, nil)

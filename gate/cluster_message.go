@@ -280,8 +280,8 @@ type wakeArgs struct{}
 func (wakeArgs) GateCall() {}
 
 var wakeMethod = &troupe.Method[wakeArgs, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "Wake", Number: 1, Access: troupe.AccessSystem},
-	Invoke:     func(context.Context, any, *wakeArgs, *struct{}) error { return nil },
+	Name: "Wake", Number: 1, Access: troupe.AccessSystem,
+	Invoke: func(context.Context, any, *wakeArgs, *struct{}) error { return nil },
 }
 
 // hasArgs asks whether the node's gate has a session.
@@ -328,7 +328,7 @@ func (r *hasReply) login() *Identity {
 func (hasArgs) GateCall() {}
 
 var hasMethod = &troupe.Method[hasArgs, hasReply]{
-	MethodInfo: troupe.MethodInfo{Name: "Has", Number: 2},
+	Name: "Has", Number: 2,
 	Invoke: func(_ context.Context, self any, args *hasArgs, reply *hasReply) error {
 		if c, ok := troupe.Service[*Cluster](self.(*receiverActor)); ok {
 			*reply = c.has(*args)
@@ -343,7 +343,7 @@ func (packet) GateCall() {}
 // packetMethod delivers a packet. It asserts an interface, because naming
 // receiverActor would create an initialization cycle.
 var packetMethod = &troupe.Method[packet, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "Packet", Number: 4},
+	Name: "Packet", Number: 4,
 	AppendArgs: appendPacket, ParseArgs: parsePacket,
 	Invoke: func(_ context.Context, self any, p *packet, _ *struct{}) error {
 		self.(interface{ take(p packet) }).take(*p)

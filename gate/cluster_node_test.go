@@ -65,7 +65,7 @@ func (p *nodePlayer) Session(_ context.Context, e SessionEvent) error {
 // clientMethods are what //troupe:client marks; the rest is server-only.
 var nodePlayerMethods = []troupe.AnyMethod{
 	&troupe.Method[textArgs, textReply]{
-		MethodInfo: troupe.MethodInfo{Name: "Echo", Number: 1, Access: troupe.AccessClient, MaxBytes: 1 << 10},
+		Name: "Echo", Number: 1, Access: troupe.AccessClient, MaxBytes: 1 << 10,
 		Invoke: func(_ context.Context, self any, a *textArgs, r *textReply) error {
 			p := self.(*nodePlayer)
 			p.calls++
@@ -74,44 +74,44 @@ var nodePlayerMethods = []troupe.AnyMethod{
 		},
 	},
 	&troupe.Method[struct{}, struct{}]{
-		MethodInfo: troupe.MethodInfo{Name: "Poor", Number: 2, Access: troupe.AccessClient},
+		Name: "Poor", Number: 2, Access: troupe.AccessClient,
 		Invoke: func(context.Context, any, *struct{}, *struct{}) error {
 			return &troupe.UserError{Code: 7, Text: "not enough gold"}
 		},
 	},
 	&troupe.Method[struct{}, struct{}]{
-		MethodInfo: troupe.MethodInfo{Name: "Leaky", Number: 3, Access: troupe.AccessClient},
+		Name: "Leaky", Number: 3, Access: troupe.AccessClient,
 		Invoke: func(context.Context, any, *struct{}, *struct{}) error {
 			return errors.New("dial db-1.internal: refused")
 		},
 	},
 	&troupe.Method[struct{}, struct{}]{
-		MethodInfo: troupe.MethodInfo{Name: "Panic", Number: 4, Access: troupe.AccessClient},
-		Invoke:     func(context.Context, any, *struct{}, *struct{}) error { panic("boom") },
+		Name: "Panic", Number: 4, Access: troupe.AccessClient,
+		Invoke: func(context.Context, any, *struct{}, *struct{}) error { panic("boom") },
 	},
 	&troupe.Method[struct{}, struct{}]{
-		MethodInfo: troupe.MethodInfo{Name: "GiveGold", Number: 5},
-		Invoke:     func(context.Context, any, *struct{}, *struct{}) error { return nil },
+		Name: "GiveGold", Number: 5,
+		Invoke: func(context.Context, any, *struct{}, *struct{}) error { return nil },
 	},
 	&troupe.Method[struct{}, struct{}]{
-		MethodInfo: troupe.MethodInfo{Name: "Ban", Number: 6, Access: troupe.AccessSystem},
-		Invoke:     func(context.Context, any, *struct{}, *struct{}) error { return nil },
+		Name: "Ban", Number: 6, Access: troupe.AccessSystem,
+		Invoke: func(context.Context, any, *struct{}, *struct{}) error { return nil },
 	},
 	&troupe.Method[struct{}, struct{}]{
-		MethodInfo: troupe.MethodInfo{Name: "Ask", Number: 7, Access: troupe.AccessClient},
+		Name: "Ask", Number: 7, Access: troupe.AccessClient,
 		Invoke: func(ctx context.Context, self any, _ *struct{}, _ *struct{}) error {
 			return troupe.CallFrom(ctx, self.(*nodePlayer), troupe.ID("player", 999), "Poor", nil)
 		},
 	},
 	&troupe.Method[struct{}, textReply]{
-		MethodInfo: troupe.MethodInfo{Name: "Where", Number: 9},
+		Name: "Where", Number: 9,
 		Invoke: func(_ context.Context, self any, _ *struct{}, r *textReply) error {
 			r.R0 = self.(*nodePlayer).Node().Name()
 			return nil
 		},
 	},
 	&troupe.Method[struct{}, textReply]{
-		MethodInfo: troupe.MethodInfo{Name: "Gate", Number: 11},
+		Name: "Gate", Number: 11,
 		Invoke: func(_ context.Context, self any, _ *struct{}, r *textReply) error {
 			if p := self.(*nodePlayer); p.client.Online() {
 				r.R0 = p.client.Session().Gate
@@ -120,7 +120,7 @@ var nodePlayerMethods = []troupe.AnyMethod{
 		},
 	},
 	&troupe.Method[struct{}, numberReply]{
-		MethodInfo: troupe.MethodInfo{Name: "Viewer", Number: 12},
+		Name: "Viewer", Number: 12,
 		Invoke: func(_ context.Context, self any, _ *struct{}, r *numberReply) error {
 			p := self.(*nodePlayer)
 			r.R0 = int64(p.client.Viewer(p).Number)
@@ -128,21 +128,21 @@ var nodePlayerMethods = []troupe.AnyMethod{
 		},
 	},
 	&troupe.Method[struct{}, numberReply]{
-		MethodInfo: troupe.MethodInfo{Name: "Ends", Number: 13},
+		Name: "Ends", Number: 13,
 		Invoke: func(_ context.Context, self any, _ *struct{}, r *numberReply) error {
 			r.R0 = self.(*nodePlayer).ends
 			return nil
 		},
 	},
 	&troupe.Method[textArgs, struct{}]{
-		MethodInfo: troupe.MethodInfo{Name: "Tell", Number: 10},
+		Name: "Tell", Number: 10,
 		Invoke: func(_ context.Context, self any, a *textArgs, _ *struct{}) error {
 			p := self.(*nodePlayer)
 			return p.client.Push(p, 2, []byte(a.A0))
 		},
 	},
 	&troupe.Method[sessionArgs, struct{}]{
-		MethodInfo: troupe.MethodInfo{Name: SessionMethod, Number: 8},
+		Name: SessionMethod, Number: 8,
 		Invoke: func(ctx context.Context, self any, a *sessionArgs, _ *struct{}) error {
 			return self.(*nodePlayer).Session(ctx, a.A0)
 		},

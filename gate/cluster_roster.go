@@ -231,7 +231,7 @@ type statusReply struct {
 }
 
 var statusMethod = &troupe.Method[statusArgs, statusReply]{
-	MethodInfo: troupe.MethodInfo{Name: "Status", Number: 10},
+	Name: "Status", Number: 10,
 	Invoke: func(_ context.Context, self any, _ *statusArgs, reply *statusReply) error {
 		c := self.(*receiverActor).cluster
 		lease, listed := c.roster.ownListing()

@@ -38,7 +38,7 @@ type homeReply struct {
 }
 
 var homeMethod = &troupe.Method[homeArgs, homeReply]{
-	MethodInfo: troupe.MethodInfo{Name: "Directory", Number: 11},
+	Name: "Directory", Number: 11,
 	Invoke: func(_ context.Context, self any, args *homeArgs, reply *homeReply) (err error) {
 		*reply, err = self.(*receiverActor).cluster.home.apply(args)
 		if len(args.Remove) > 0 {

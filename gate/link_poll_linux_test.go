@@ -207,7 +207,7 @@ type oneWayPlayer struct {
 
 func (*oneWayPlayer) TroupeMethods() []troupe.AnyMethod {
 	return []troupe.AnyMethod{&troupe.Method[struct{}, struct{}]{
-		MethodInfo: troupe.MethodInfo{Name: "Do", Number: 1, Access: troupe.AccessClient},
+		Name: "Do", Number: 1, Access: troupe.AccessClient,
 		Invoke: func(_ context.Context, self any, _, _ *struct{}) error {
 			self.(*oneWayPlayer).do()
 			return nil

@@ -157,7 +157,7 @@ type declarationArgs struct {
 func (declarationArgs) GateCall() {}
 
 var declarationMethod = &troupe.Method[declarationArgs, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "Declare", Number: 12},
+	Name: "Declare", Number: 12,
 	Invoke: func(_ context.Context, self any, args *declarationArgs, _ *struct{}) error {
 		self.(interface{ noteDeclaration(*declarationArgs) }).noteDeclaration(args) // see packetMethod
 		return nil

@@ -24,7 +24,7 @@ func TestFindSenderKinds(t *testing.T) {
 			stored SessionRef
 		}
 	)
-	event := &troupe.Method[struct{ E SessionEvent }, none]{MethodInfo: troupe.MethodInfo{Name: SessionMethod}}
+	event := &troupe.Method[struct{ E SessionEvent }, none]{Name: SessionMethod}
 	for name, c := range map[string]struct {
 		class               string
 		actor               any

@@ -397,7 +397,7 @@ type missingReply struct {
 func (missingArgs) GateCall() {}
 
 var missingMethod = &troupe.Method[missingArgs, missingReply]{
-	MethodInfo: troupe.MethodInfo{Name: "Missing", Number: 3},
+	Name: "Missing", Number: 3,
 	Invoke: func(_ context.Context, self any, args *missingArgs, reply *missingReply) error {
 		c, ok := troupe.Service[*Cluster](self.(*receiverActor))
 		if !ok {

@@ -300,7 +300,7 @@ type leavingArgs struct {
 func (leavingArgs) GateCall() {}
 
 var leavingMethod = &troupe.Method[leavingArgs, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "Leaving", Number: 5},
+	Name: "Leaving", Number: 5,
 	Invoke: func(_ context.Context, self any, args *leavingArgs, _ *struct{}) error {
 		return self.(interface{ nodeLeaves(*leavingArgs) error }).nodeLeaves(args) // see packetMethod
 	},

@@ -369,8 +369,7 @@ func (s *session) resolve(ctx context.Context, r frame.Request) (troupe.Ref, err
 
 // denied keeps a hook's *StatusError and hides any other text. A hook that has failed under load has not denied the request.
 func denied(err error) error {
-	var status *StatusError
-	if errors.As(err, &status) {
+	if status, ok := errors.AsType[*StatusError](err); ok {
 		return status
 	}
 	if busy := errBusy.because(err); busy != errBusy {

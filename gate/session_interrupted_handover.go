@@ -24,7 +24,7 @@ type interruptedList struct {
 func (interruptedList) GateCall() {}
 
 var interruptedMethod = &troupe.Method[interruptedList, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "Interrupted", Number: 6},
+	Name: "Interrupted", Number: 6,
 	Invoke: func(_ context.Context, self any, list *interruptedList, _ *struct{}) error {
 		c, ok := troupe.Service[*Cluster](self.(*receiverActor))
 		if !ok {

@@ -131,7 +131,7 @@ type probeReply struct {
 }
 
 var probeMethod = &troupe.Method[probeArgs, probeReply]{
-	MethodInfo: troupe.MethodInfo{Name: "Probe", Number: 9},
+	Name: "Probe", Number: 9,
 	Invoke: func(_ context.Context, self any, args *probeArgs, reply *probeReply) error {
 		if c, ok := troupe.Service[*Cluster](self.(troupe.Caller)); ok {
 			*reply = (*prober)(c).answer(*args)

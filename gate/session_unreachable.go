@@ -88,7 +88,7 @@ type endRouteArgs struct {
 func (endRouteArgs) GateCall() {}
 
 var endRouteMethod = &troupe.Method[endRouteArgs, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "EndRoute", Number: 13},
+	Name: "EndRoute", Number: 13,
 	Invoke: func(_ context.Context, self any, args *endRouteArgs, _ *struct{}) error {
 		self.(interface{ endRoute(SessionRef) }).endRoute(args.Session) // see packetMethod
 		return nil

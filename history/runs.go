@@ -111,7 +111,7 @@ func logRuns(ctx context.Context, s *server.Server) error {
 		return err
 	}
 	l := &runLog{book: b, node: s.Node(), changed: make(chan struct{}, 1)}
-	l.run = run{presence: presence{Node: l.node.Name(), From: time.Now().UTC()}, Types: make(map[string]recording)}
+	l.run = run{Node: l.node.Name(), From: time.Now().UTC(), Types: make(map[string]recording)}
 	for _, t := range b.Types {
 		_, omitted := t.Layout.Paths()
 		l.run.Types[t.Documents.Name] = recording{t.Version, omitted}

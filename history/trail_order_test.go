@@ -23,7 +23,7 @@ func randomTrail(r *rand.Rand, skew time.Duration) (steps []Step) {
 	name := func(actor int) string { return fmt.Sprint("player/", actor) }
 	add := func(actor int, move string, after time.Duration, rec Record) {
 		rec.Time = now.Add(clocks[actor] + after)
-		steps = append(steps, Step{Move: move, Entry: Entry{Actor: name(actor), Key: name(actor), ID: fmt.Sprintf("%04d", len(steps)), Record: rec}})
+		steps = append(steps, Step{Move: move, Actor: name(actor), Key: name(actor), ID: fmt.Sprintf("%04d", len(steps)), Record: rec})
 	}
 	add(holder, "in", 0, Record{Cause: "handler"})
 	for range 20 {

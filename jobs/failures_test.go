@@ -454,7 +454,7 @@ type plain struct {
 type plainData struct{ Gold int64 }
 
 var plainStep = &troupe.Method[struct{}, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "Touch", Number: 1, Step: true},
+	Name: "Touch", Number: 1, Step: true,
 	Invoke: func(_ context.Context, self any, _, _ *struct{}) error {
 		self.(*plain).doc.Data.Gold++
 		return nil

@@ -30,7 +30,7 @@ type renamedPlayer struct {
 func (p *renamedPlayer) OnActivate(ctx context.Context) error { return p.doc.Load(ctx, p) }
 
 var renamedCompensate = &troupe.Method[amount, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "Compensate", Number: 1, Step: true},
+	Name: "Compensate", Number: 1, Step: true,
 	Invoke: func(_ context.Context, self any, a *amount, _ *struct{}) error {
 		self.(*renamedPlayer).doc.Data.Paid += a.Gold
 		return nil

@@ -142,7 +142,7 @@ func (*keeper) TroupeMethods() []troupe.AnyMethod { return methods }
 
 func method[A, R any](number int32, name string, handler func(*keeper, context.Context, A) (R, error), argNames ...string) *troupe.Method[A, R] {
 	return &troupe.Method[A, R]{
-		MethodInfo: troupe.MethodInfo{Name: name, Number: number, ArgNames: argNames},
+		Name: name, Number: number, ArgNames: argNames,
 		Invoke: func(ctx context.Context, self any, args *A, reply *R) (err error) {
 			k := self.(*keeper)
 			if err := k.prepare(ctx); err != nil {
@@ -156,7 +156,7 @@ func method[A, R any](number int32, name string, handler func(*keeper, context.C
 
 func step[A any](number int32, name string, handler func(*keeper, *A) error, argNames ...string) *troupe.Method[A, struct{}] {
 	return &troupe.Method[A, struct{}]{
-		MethodInfo: troupe.MethodInfo{Name: name, Number: number, Step: true, ArgNames: argNames},
-		Invoke:     func(_ context.Context, self any, args *A, _ *struct{}) error { return handler(self.(*keeper), args) },
+		Name: name, Number: number, Step: true, ArgNames: argNames,
+		Invoke: func(_ context.Context, self any, args *A, _ *struct{}) error { return handler(self.(*keeper), args) },
 	}
 }

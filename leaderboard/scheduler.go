@@ -38,7 +38,7 @@ type scheduler struct {
 type remindArgs struct{ Wait time.Duration }
 
 var remindMethod = &troupe.Method[remindArgs, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "Remind", Number: 1, ArgNames: []string{"wait"}},
+	Name: "Remind", Number: 1, ArgNames: []string{"wait"},
 	Invoke: func(_ context.Context, self any, args *remindArgs, _ *struct{}) error {
 		self.(*scheduler).rounds.Within(max(args.Wait, minPause))
 		return nil

@@ -210,7 +210,7 @@ func loadTable(ctx context.Context, db *orm.DB, season Season, lowerWins, hasPag
 		}
 	}
 	slices.SortFunc(pages, func(a, b orm.Found[page]) int { return cmp.Compare(a.Data.Written, b.Data.Written) }) // LB2
-	l := loader{storedTable: newStoredTable(season, lowerWins), renamer: renamer{db: db}, vacated: make(map[uint32]int)}
+	l := loader{storedTable: newStoredTable(season, lowerWins), db: db, vacated: make(map[uint32]int)}
 	for _, found := range pages {
 		p := &pageInfo{key: found.Key, number: found.Data.Number}
 		if err := l.apply(found.Data.Records, p); err != nil {

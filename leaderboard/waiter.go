@@ -39,7 +39,7 @@ type waiter struct {
 type awaitArgs struct{ Commit uint64 }
 
 var awaitMethod = &troupe.Method[awaitArgs, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "Await", Number: 1, ArgNames: []string{"commit"}},
+	Name: "Await", Number: 1, ArgNames: []string{"commit"},
 	Invoke: func(ctx context.Context, self any, args *awaitArgs, _ *struct{}) error {
 		return self.(*waiter).progress.await(ctx, args.Commit)
 	},

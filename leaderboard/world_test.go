@@ -58,7 +58,7 @@ type rewardArgs struct{ Season int64 }
 const refusedReward = -1
 
 var rewardMethod = &troupe.Method[rewardArgs, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "Reward", Number: 1, Step: true},
+	Name: "Reward", Number: 1, Step: true,
 	Invoke: func(_ context.Context, self any, args *rewardArgs, _ *struct{}) error {
 		if args.Season == refusedReward {
 			return errors.New("the wallet is full")
@@ -71,7 +71,7 @@ var rewardMethod = &troupe.Method[rewardArgs, struct{}]{
 
 // blockMethod keeps a wallet busy.
 var blockMethod = &troupe.Method[blockArgs, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "Block", Number: 2},
+	Name: "Block", Number: 2,
 	Invoke: func(_ context.Context, _ any, args *blockArgs, _ *struct{}) error {
 		time.Sleep(args.For)
 		return nil

@@ -106,7 +106,7 @@ func (n *needs) has(id rowID, row *backupRow) bool {
 // isPending reports whether a row may be a message that waits for its receiver.
 func (n *needs) isPending(id rowID, row *backupRow) bool {
 	saved := n.offsets[id.stream]
-	return row.isMessage && (saved == nil || saved.isPending(&postman.Letter{To: row.to, Arrival: troupe.Arrival{At: troupe.Mark{Seq: id.seq}}}))
+	return row.isMessage && (saved == nil || saved.isPending(&postman.Letter{To: row.to, At: troupe.Mark{Seq: id.seq}}))
 }
 
 // findNeeds queries the database only if streams is not empty. All messages that are younger than keep are needed.

@@ -57,7 +57,7 @@ type backlogResponse struct {
 
 // backlogMethod returns the receivers of a later partition that have pending messages up to the stream's end.
 var backlogMethod = &troupe.Method[backlogQuery, backlogResponse]{
-	MethodInfo: troupe.MethodInfo{Name: "Backlog", Number: 4},
+	Name: "Backlog", Number: 4,
 	Invoke: func(_ context.Context, self any, query *backlogQuery, response *backlogResponse) error {
 		*response = self.(*reader).reading.backlog(query)
 		return nil

@@ -86,7 +86,7 @@ func (p *purse) post(g gift) error {
 }
 
 var pursePay = &troupe.Method[payment, nothing]{
-	MethodInfo: troupe.MethodInfo{Name: "Pay", Number: 1},
+	Name: "Pay", Number: 1,
 	Invoke: func(ctx context.Context, self any, order *payment, _ *nothing) error {
 		p := self.(*purse)
 		if order.AtStop {
@@ -100,7 +100,7 @@ var pursePay = &troupe.Method[payment, nothing]{
 var errPurseBug = errors.New("the purse has a bug")
 
 var purseReceive = &troupe.Method[gift, nothing]{
-	MethodInfo: troupe.MethodInfo{Name: "Receive", Number: 2, Durable: true, ArgNames: []string{"id", "from", "to", "gold", "delay", "passTo"}},
+	Name: "Receive", Number: 2, Durable: true, ArgNames: []string{"id", "from", "to", "gold", "delay", "passTo"},
 	Invoke: func(_ context.Context, self any, g *gift, _ *nothing) error {
 		p := self.(*purse)
 		w, _ := troupe.Service[*world](p)

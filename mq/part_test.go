@@ -122,8 +122,8 @@ func (*unreachable) OnActivate(context.Context) error { return errors.New("the d
 func (*unreachable) TroupeMethods() []troupe.AnyMethod { return []troupe.AnyMethod{grant} }
 
 var grant = &troupe.Method[struct{}, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "Grant", Number: 1, Durable: true},
-	Invoke:     func(context.Context, any, *struct{}, *struct{}) error { return nil },
+	Name: "Grant", Number: 1, Durable: true,
+	Invoke: func(context.Context, any, *struct{}, *struct{}) error { return nil },
 }
 
 func TestEmptyDatabaseIsRefusedBesidePendingMessages(t *testing.T) {

@@ -175,7 +175,7 @@ func (p *problems) report(f fault, err error) {
 	p.mu.Lock()
 	known := p.open[key]
 	if known == nil || now.After(known.until) {
-		known = &problem{Problem: Problem{What: f.what, Remedy: key.remedy, Since: now}, needsAck: f.needsAck}
+		known = &problem{What: f.what, Remedy: key.remedy, Since: now, needsAck: f.needsAck}
 		p.open[key] = known
 	}
 	known.Cause, known.until = headerText(err.Error()), now.Add(cmp.Or(f.lasts, faultLasts))

@@ -69,7 +69,7 @@ const namedBox = -1 << 40
 
 // boxWrite sends a message and saves it.
 var boxWrite = &troupe.Method[note, nothing]{
-	MethodInfo: troupe.MethodInfo{Name: "Write", Number: 1},
+	Name: "Write", Number: 1,
 	Invoke: func(ctx context.Context, self any, n *note, _ *nothing) error {
 		b := self.(*box)
 		to := troupe.HandleOf(b, troupe.ID("box", n.To))
@@ -81,7 +81,7 @@ var boxWrite = &troupe.Method[note, nothing]{
 }
 
 var boxTake = &troupe.Method[note, nothing]{
-	MethodInfo: troupe.MethodInfo{Name: "Take", Number: 2, Durable: true, ArgNames: []string{"to", "text"}},
+	Name: "Take", Number: 2, Durable: true, ArgNames: []string{"to", "text"},
 	Invoke: func(_ context.Context, self any, n *note, _ *nothing) error {
 		b := self.(*box)
 		waiting, ok := troupe.Service[*atomic.Bool](b) // place.waiting
@@ -479,7 +479,7 @@ type purchase struct{ Buyer, Item int64 }
 
 // boxBuy publishes a purchase event.
 var boxBuy = &troupe.Method[note, nothing]{
-	MethodInfo: troupe.MethodInfo{Name: "Buy", Number: 3},
+	Name: "Buy", Number: 3,
 	Invoke: func(ctx context.Context, self any, n *note, _ *nothing) error {
 		b := self.(*box)
 		return errors.Join(troupe.PublishDurable(b, "purchase", purchase{b.ID(), n.To}), b.doc.Save(ctx))

@@ -128,7 +128,7 @@ func notYet(format string, args ...any) raiseRefusal {
 
 // raiseMethod begins a raise.
 var raiseMethod = &troupe.Method[raiseRecord, raiseRefusal]{
-	MethodInfo: troupe.MethodInfo{Name: "Raise", Number: 2},
+	Name: "Raise", Number: 2,
 	Invoke: func(ctx context.Context, self any, raise *raiseRecord, refusal *raiseRefusal) (err error) {
 		*refusal, err = self.(*reader).raise(ctx, raise.To)
 		return err
@@ -137,7 +137,7 @@ var raiseMethod = &troupe.Method[raiseRecord, raiseRefusal]{
 
 // completeMethod saves the final ends of the raise that is under way.
 var completeMethod = &troupe.Method[raiseRecord, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "Complete", Number: 3},
+	Name: "Complete", Number: 3,
 	Invoke: func(ctx context.Context, self any, raise *raiseRecord, _ *struct{}) error {
 		r := self.(*reader)
 		if raises := raiseList(r.doc.Data.Raises); raises.isUnderWay() && raises.target() == raise.To && len(raise.Ends) == raises.count() {

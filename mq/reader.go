@@ -60,7 +60,7 @@ type heard struct {
 
 // whereMethod takes a node's report, and returns the layout.
 var whereMethod = &troupe.Method[report, Layout]{
-	MethodInfo: troupe.MethodInfo{Name: "Where", Number: 1},
+	Name: "Where", Number: 1,
 	Invoke: func(ctx context.Context, self any, from *report, l *Layout) (err error) {
 		r := self.(*reader)
 		*l, err = r.where(ctx, from)

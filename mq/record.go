@@ -131,9 +131,10 @@ func (s *stream) messageOf(r *record) postman.Letter {
 		sender.Kind, _ = s.kindNames(sender.Kind)
 		from = sender.String()
 	}
-	l := postman.Letter{Stored: time.Unix(0, r.Stored), Arrival: troupe.Arrival{
-		At: troupe.Mark{Era: s.era, Seq: r.Seq}, From: from, Args: r.Data, JSON: r.JSON, Trace: r.Trace,
-	}}
+	l := postman.Letter{
+		Stored: time.Unix(0, r.Stored),
+		At:     troupe.Mark{Era: s.era, Seq: r.Seq}, From: from, Args: r.Data, JSON: r.JSON, Trace: r.Trace,
+	}
 	if s.part != mainStream {
 		l.Partitions = uint32(s.part.among())
 	}

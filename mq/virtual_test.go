@@ -101,7 +101,7 @@ type serialTime struct {
 }
 
 var ledgerSend = &troupe.Method[entry, nothing]{
-	MethodInfo: troupe.MethodInfo{Name: "Send", Number: 1},
+	Name: "Send", Number: 1,
 	Invoke: func(ctx context.Context, self any, e *entry, _ *nothing) (err error) {
 		l := self.(*ledger)
 		if e.Event {
@@ -117,7 +117,7 @@ var ledgerSend = &troupe.Method[entry, nothing]{
 }
 
 var ledgerRecord = &troupe.Method[entry, nothing]{
-	MethodInfo: troupe.MethodInfo{Name: "Record", Number: 2, Durable: true, ArgNames: []string{"to", "text", "padding", "event", "delay"}},
+	Name: "Record", Number: 2, Durable: true, ArgNames: []string{"to", "text", "padding", "event", "delay"},
 	Invoke: func(ctx context.Context, self any, e *entry, _ *nothing) error {
 		l := self.(*ledger)
 		switch max(l.world.faultOf(l.Key()), l.world.faultOf(l.Key()+": "+e.Text)) {

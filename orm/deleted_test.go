@@ -71,7 +71,7 @@ func (h *knight) OnActivate(ctx context.Context) error {
 type knightArgs struct{ Gold int64 }
 
 var knightGrant = &troupe.Method[knightArgs, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "Grant", Number: 1, Durable: true, ArgNames: []string{"gold"}},
+	Name: "Grant", Number: 1, Durable: true, ArgNames: []string{"gold"},
 	Invoke: func(_ context.Context, self any, args *knightArgs, _ *struct{}) error {
 		self.(*knight).doc.Data.Gold += args.Gold
 		return nil
@@ -83,7 +83,7 @@ type knightScript struct {
 }
 
 var knightRun = &troupe.Method[knightScript, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "Run", Number: 2},
+	Name: "Run", Number: 2,
 	Invoke: func(ctx context.Context, self any, args *knightScript, _ *struct{}) error {
 		return args.Run(ctx, self.(*knight))
 	},

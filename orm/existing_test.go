@@ -61,7 +61,7 @@ type donation struct {
 // existingMethod is a handler as the generator writes it for //troupe:existing. fallback may be nil.
 func existingMethod(name string, number int32, fallback func(*donor, *donation) error) *troupe.Method[donation, struct{}] {
 	return &troupe.Method[donation, struct{}]{
-		MethodInfo: troupe.MethodInfo{Name: name, Number: number, Durable: true, Existing: true},
+		Name: name, Number: number, Durable: true, Existing: true,
 		Invoke: func(ctx context.Context, self any, args *donation, _ *struct{}) error {
 			d := self.(*donor)
 			var otherwise func(context.Context) error
@@ -83,13 +83,13 @@ var (
 	})
 	donorBroken = existingMethod("Broken", 3, func(*donor, *donation) error { return errors.New("broken") })
 	donorErase  = &troupe.Method[donation, struct{}]{
-		MethodInfo: troupe.MethodInfo{Name: "Erase", Number: 5, Durable: true},
+		Name: "Erase", Number: 5, Durable: true,
 		Invoke: func(ctx context.Context, self any, _ *donation, _ *struct{}) error {
 			return self.(*donor).doc.Delete(ctx)
 		},
 	}
 	donorRun = &troupe.Method[struct{}, struct{}]{
-		MethodInfo: troupe.MethodInfo{Name: "Run", Number: 4},
+		Name: "Run", Number: 4,
 		Invoke: func(ctx context.Context, self any, _, _ *struct{}) error {
 			script, _ := troupe.Service[*donorScript](self.(*donor))
 			return script.Run(ctx, self.(*donor))
@@ -98,7 +98,7 @@ var (
 )
 
 var donorBook = &troupe.Method[donation, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "Book", Number: 6, Step: true},
+	Name: "Book", Number: 6, Step: true,
 	Invoke: func(_ context.Context, self any, args *donation, _ *struct{}) error {
 		d := &self.(*donor).doc.Data
 		if d.Gold += args.Gold; d.Gold < 0 {

@@ -77,8 +77,8 @@ type install struct {
 // newInstall returns the fence of a load that has read the token was.
 func newInstall(table *Table, key string, was, first Token) *install {
 	return &install{
-		Install: Install{Table: table, Key: key, Was: was, Token: laterToken(was, first)},
-		done:    make(chan struct{}),
+		Table: table, Key: key, Was: was, Token: laterToken(was, first),
+		done: make(chan struct{}),
 	}
 }
 

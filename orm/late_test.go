@@ -51,7 +51,7 @@ func TestLateWriteOfForgottenLoad(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				store := &stuckStore{forgetful: forgetful{Memory: ormtest.NewMemory()}}
+				store := &stuckStore{Memory: ormtest.NewMemory()}
 				if err := store.Migrate(t.Context(), []*orm.Table{playerType.Table()}); err != nil {
 					t.Fatal(err)
 				}

@@ -47,7 +47,7 @@ type tellerMethod = troupe.Method[tellerArgs, tellerReply]
 
 func tellerHandler(name string, number int32, durable bool, run func(context.Context, *teller, *tellerArgs) error) *tellerMethod {
 	return &tellerMethod{
-		MethodInfo: troupe.MethodInfo{Name: name, Number: number, Durable: durable, ArgNames: []string{"to", "gold", "note", "at"}},
+		Name: name, Number: number, Durable: durable, ArgNames: []string{"to", "gold", "note", "at"},
 		Invoke: func(ctx context.Context, self any, a *tellerArgs, _ *tellerReply) error {
 			return run(ctx, self.(*teller), a)
 		},

@@ -95,8 +95,7 @@ func (c typedComparer[T]) Copy(shadow, live unsafe.Pointer) { c.typed.Copy((*T)(
 // name in error texts.
 func compilePlan(name string, t reflect.Type) (*shadow.Plan, error) {
 	p, err := codec.Compile(t)
-	var bad *shadow.TypeError
-	if errors.As(err, &bad) {
+	if bad, ok := errors.AsType[*shadow.TypeError](err); ok {
 		return nil, &FieldError{Type: name, Path: bad.Path, Problem: bad.Problem, Err: ErrType}
 	}
 	return p, err

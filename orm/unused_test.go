@@ -45,7 +45,7 @@ type donorCluster struct {
 }
 
 func startDonorCluster(t *testing.T, nodes int, defersFences bool) *donorCluster {
-	w := &donorCluster{donors: donors{t: t, store: ormtest.NewMemory()}}
+	w := &donorCluster{t: t, store: ormtest.NewMemory()}
 	var store orm.Store = w.store
 	if defersFences {
 		store = w.store.Late()

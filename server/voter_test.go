@@ -18,7 +18,7 @@ func TestChooseRole(t *testing.T) {
 	config := func(text string) (list []metastore.Voter) {
 		for name := range strings.FieldsSeq(text) {
 			id, invited := strings.CutSuffix(name, "?")
-			list = append(list, metastore.Voter{Server: metastore.Server{ID: id}, Voting: !invited})
+			list = append(list, metastore.Voter{ID: id, Voting: !invited})
 		}
 		return list
 	}
@@ -67,7 +67,7 @@ func TestChooseRole(t *testing.T) {
 		e.byFlags = role{voter: c.flags == initial || c.flags == named, bootstrap: c.flags == initial}
 		e.inPeers, e.excluded = c.flags == initial || c.flags == excluded, c.flags == excluded
 		if e.hasLog {
-			e.dir = metastore.Directory{LogEnd: metastore.LogEnd{Node: "me"}, Cluster: first, Voters: config(c.log)}
+			e.dir = metastore.Directory{Node: "me", Cluster: first, Voters: config(c.log)}
 		}
 		r := chooseRole(&e)
 		var got []string
@@ -84,7 +84,7 @@ func TestChooseRole(t *testing.T) {
 func TestRoleWhenLeaderRespondsOnce(t *testing.T) {
 	first := metastore.ClusterID("game")
 	for _, recovered := range []bool{true, false} {
-		leader := metastore.Report{Node: "n1", Addr: "a1", Leader: "a1", Cluster: first, Voters: []metastore.Voter{{Server: metastore.Server{ID: "me"}}}}
+		leader := metastore.Report{Node: "n1", Addr: "a1", Leader: "a1", Cluster: first, Voters: []metastore.Voter{{ID: "me"}}}
 		if recovered {
 			leader.Cluster = first.Successor()
 		}

@@ -29,7 +29,7 @@ func TestBatches(t *testing.T) {
 	}
 	done := make(chan result, 1)
 	var r result
-	h := &batchHandler{funcHandler: funcHandler{frame: func(Link, Lane, []byte) { t.Error("HandleFrame was called") }}}
+	h := &batchHandler{frame: func(Link, Lane, []byte) { t.Error("HandleFrame was called") }}
 	h.frames = func(frames [][]byte) {
 		r.calls++
 		if len(frames) == 0 {

@@ -124,8 +124,7 @@ func (c *conn) detachLocked() {
 }
 
 func (c *conn) wrap(err error) error {
-	var ce *ConnError
-	if errors.As(err, &ce) {
+	if _, ok := errors.AsType[*ConnError](err); ok {
 		return err
 	}
 	return &ConnError{NodeID: c.peer.NodeID, Addr: c.peer.Addr, Lane: c.lane.id, Err: err}

@@ -154,9 +154,10 @@ func (q *Queue) store(from troupe.Ref, last troupe.Mark, letters []troupe.Letter
 	for _, l := range letters {
 		there = lastLetter{troupe.Mark{Era: queueEra, Seq: uint64(len(q.stream)) + 1}, l}
 		to, _ := q.namesLocked(l.To)
-		q.stream = append(q.stream, postman.Letter{To: to, Stored: time.Now(), Arrival: troupe.Arrival{
+		q.stream = append(q.stream, postman.Letter{
+			To: to, Stored: time.Now(),
 			At: there.at, From: from.String(), Method: l.Method, Args: l.Args, Self: to == sender, Trace: l.Trace,
-		}})
+		})
 		if _, err := orm.Key(to); err != nil { // an older version has accepted it
 			to = troupe.Ref{}
 			q.stream[len(q.stream)-1].To, q.stream[len(q.stream)-1].Invalid = to, err.Error()

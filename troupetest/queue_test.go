@@ -43,7 +43,7 @@ type payment struct{ Number, To, Gold, From int64 }
 type nothing struct{}
 
 var accountPay = &troupe.Method[payment, nothing]{
-	MethodInfo: troupe.MethodInfo{Name: "Pay", Number: 1},
+	Name: "Pay", Number: 1,
 	Invoke: func(ctx context.Context, self any, p *payment, _ *nothing) error {
 		a := self.(*account)
 		if d := &a.doc.Data; p.Number > d.Number {
@@ -58,7 +58,7 @@ var accountPay = &troupe.Method[payment, nothing]{
 }
 
 var accountReceive = &troupe.Method[payment, nothing]{
-	MethodInfo: troupe.MethodInfo{Name: "Receive", Number: 2, Durable: true},
+	Name: "Receive", Number: 2, Durable: true,
 	Invoke: func(_ context.Context, self any, p *payment, _ *nothing) error {
 		d := &self.(*account).doc.Data
 		if d.Seen[p.From] >= p.Number {

@@ -64,8 +64,7 @@ func InField(field string, err error) error {
 	if err == nil {
 		return nil
 	}
-	var inner *FieldError
-	if errors.As(err, &inner) {
+	if inner, ok := errors.AsType[*FieldError](err); ok {
 		// The inner type's name is clear from the outer field.
 		_, rest, _ := strings.Cut(inner.Field, ".")
 		return &FieldError{Field: field + "." + rest, Err: inner.Err}

@@ -109,8 +109,7 @@ func (p *pupil) keepPlaying(ctx context.Context, name string) {
 
 // internal reports whether err is anything but a rule of the game or a request to try again.
 func internal(err error) bool {
-	var status *client.StatusError
-	if errors.As(err, &status) {
+	if status, ok := errors.AsType[*client.StatusError](err); ok {
 		return status.User == 0 && status.Code != gate.CodeBusy && status.Code != gate.CodeUnknown
 	}
 	return err != nil && !errors.Is(err, client.ErrInDoubt) && !errors.Is(err, context.DeadlineExceeded)

@@ -90,8 +90,7 @@ func (e *editor) looks(answer func(r *http.Request) (any, error)) http.HandlerFu
 }
 
 func reply(w http.ResponseWriter, v any, err error) {
-	var wrong flow.Errors
-	if errors.As(err, &wrong) { // the page marks the boxes
+	if wrong, ok := errors.AsType[flow.Errors](err); ok { // the page marks the boxes
 		v, err = map[string]any{"problems": problems(wrong)}, nil
 	}
 	if err != nil {
@@ -104,8 +103,7 @@ func reply(w http.ResponseWriter, v any, err error) {
 // read reads a request into v.
 func read(r *http.Request, v any) error {
 	if err := json.NewDecoder(http.MaxBytesReader(nil, r.Body, maxBody)).Decode(v); err != nil {
-		var large *http.MaxBytesError
-		if errors.As(err, &large) {
+		if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
 			return fmt.Errorf("%w: the request exceeds %d bytes", troupe.ErrTooLarge, maxBody)
 		}
 		return fmt.Errorf("%w: %w", troupe.ErrBadArguments, err)
@@ -215,8 +213,7 @@ func (e *editor) try(r *http.Request) (any, error) {
 		return nil, err
 	}
 	played, err := e.charts.PlayContext(r.Context(), q.Try, q.Drafts.texts())
-	var wrong flow.Errors
-	if errors.As(err, &wrong) {
+	if _, ok := errors.AsType[flow.Errors](err); ok {
 		return nil, err
 	}
 	scenes := make([]scene, len(played))

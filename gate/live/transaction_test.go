@@ -30,7 +30,7 @@ type trader struct {
 }
 
 var traderSet = &troupe.Method[struct{ Gold int64 }, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "Set", Number: 1, Step: true},
+	Name: "Set", Number: 1, Step: true,
 	Invoke: func(_ context.Context, self any, args *struct{ Gold int64 }, _ *struct{}) error {
 		a := self.(*trader)
 		a.doc.Data.Gold = args.Gold

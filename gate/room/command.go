@@ -176,8 +176,7 @@ func (p *playerCore) RoomCall(ctx context.Context, kind string, method int32, ar
 		return nil, ErrNoSeat
 	}
 	response, err := p.passCommand(ctx, method, args, false)
-	var failed *troupe.CallError
-	if errors.As(err, &failed) {
+	if failed, ok := errors.AsType[*troupe.CallError](err); ok {
 		return nil, failed.Err // the gateway then reports the command as if it had called the room itself
 	}
 	return response, err

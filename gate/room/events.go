@@ -72,7 +72,7 @@ func (r *roomCore) emit(event Event, player troupe.Ref) {
 		r.logUnsent(fmt.Sprintf("%T", event), err)
 		return
 	}
-	q.add(emittedEvent{addressees: addressees{player: player}, event: live.Event, push: push})
+	q.add(emittedEvent{player: player, event: live.Event, push: push})
 }
 
 // logUnsent logs the first such error of an instance.

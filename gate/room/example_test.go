@@ -130,7 +130,7 @@ type pullArgs struct{ Seat room.Seat }
 var (
 	playerMethods = []troupe.AnyMethod{roomwire.NewPlayerRoomMessage(1), roomwire.NewPlayerSession(2)}
 	tugMethods    = []troupe.AnyMethod{roomwire.NewRoomRoomMessage(1), &troupe.Method[pullArgs, struct{}]{
-		MethodInfo: troupe.MethodInfo{Name: "Pull", Number: 2},
+		Name: "Pull", Number: 2,
 		Invoke: func(ctx context.Context, self any, a *pullArgs, _ *struct{}) error {
 			return self.(*Tug).Pull(ctx, a.Seat)
 		},

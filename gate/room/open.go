@@ -32,7 +32,7 @@ func Begin[T any](kind string) func(ctx context.Context, node *troupe.Node, matc
 }
 
 func openForMatch(ctx context.Context, node *troupe.Node, room troupe.Ref, queue string, entries []entry) error {
-	m := openRequest{roomSetup: roomSetup{Mode: queue}, Matched: true, Entries: entries}
+	m := openRequest{Mode: queue, Matched: true, Entries: entries}
 	err := checkOpening(node, room, m)
 	if err != nil { // a repetition would fail too, and its players could not cancel
 		node.Logger().Error("room: not opened", "queue", queue, "error", err)
@@ -57,7 +57,7 @@ func openForMatch(ctx context.Context, node *troupe.Node, room troupe.Ref, queue
 // error, the outcome is unknown: repeat the call. For a room that has opened, Open does nothing and
 // returns nil, until 24 hours after the room's deletion.
 func Open(ctx context.Context, from troupe.Caller, room troupe.Ref, mode string, players ...troupe.Ref) error {
-	return open(ctx, from, room, openRequest{roomSetup: roomSetup{Mode: mode}, Remember: true, Entries: entriesOf(players)})
+	return open(ctx, from, room, openRequest{Mode: mode, Remember: true, Entries: entriesOf(players)})
 }
 
 func entriesOf(players []troupe.Ref) []entry {

@@ -112,7 +112,7 @@ func (p *playerCore) OpenRoom(ctx context.Context, kind, mode string, settings a
 		return err
 	}
 	code, room := p.service.drawRoom(kind)
-	request := holdRequest{roomSetup: roomSetup{Mode: mode, Access: ByCode, Code: code}}
+	request := holdRequest{Mode: mode, Access: ByCode, Code: code}
 	err = p.service.checkMode(kind, mode)
 	if err == nil && settings != nil {
 		request.Settings, err = userjson.Marshal(settings)
@@ -163,9 +163,9 @@ func (p *playerCore) joinKnown(ctx context.Context, room troupe.Ref, access Acce
 	if err != nil && !errors.Is(err, ErrPartyNotReady) {
 		return err
 	}
-	_, err = p.join(ctx, room, holdRequest{roomSetup: roomSetup{Access: access}, Players: players}, p.attempts.count)
+	_, err = p.join(ctx, room, holdRequest{Access: access, Players: players}, p.attempts.count)
 	if errors.Is(err, errMemberBusy) && p.state.isFree() {
-		_, err = p.join(ctx, room, holdRequest{roomSetup: roomSetup{Access: access}, Players: players[:1]}, p.attempts.count)
+		_, err = p.join(ctx, room, holdRequest{Access: access, Players: players[:1]}, p.attempts.count)
 	}
 	return err
 }

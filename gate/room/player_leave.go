@@ -157,6 +157,6 @@ func (p *playerCore) completeLeave(ctx context.Context, pass int64, reply leaveR
 // applyReply applies the result in a room's reply, if it has one. The room repeats a result that fails, and logs it.
 func (p *playerCore) applyReply(ctx context.Context, room troupe.Ref, pass int64, reply leaveReply) {
 	if reply.Outcome != nil {
-		_ = p.applyDelivery(ctx, settleRequest{resultRequest: resultRequest{From: room, Pass: pass, Outcome: reply.Outcome}, Settlements: reply.Settlements})
+		_ = p.applyDelivery(ctx, settleRequest{From: room, Pass: pass, Outcome: reply.Outcome, Settlements: reply.Settlements})
 	}
 }

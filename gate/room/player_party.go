@@ -127,7 +127,7 @@ func (p *playerCore) PlayPrivately(ctx context.Context, kind, mode string) error
 		return err
 	}
 	defer p.beatParty()
-	request := openRequest{roomSetup: roomSetup{Mode: mode}, Party: p.state.Party.Code, Entries: entriesOf(members)}
+	request := openRequest{Mode: mode, Party: p.state.Party.Code, Entries: entriesOf(members)}
 	err = open(ctx, p, troupe.Name(kind, rand.Text()), request)
 	return p.service.reportConfig(p.Logger(), err)
 }

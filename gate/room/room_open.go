@@ -37,7 +37,7 @@ func (r *roomCore) open(ctx context.Context, m openRequest) (openReply, error) {
 	attempt := newPass()
 	err := r.reserveSeats(ctx, m, attempt)
 	if m.Polls && errors.Is(err, troupe.ErrTimeout) {
-		return openReply{polled: polled{Pending: true}}, nil
+		return openReply{Pending: true}, nil
 	}
 	clear(r.offers)
 	if err != nil {
@@ -168,8 +168,7 @@ func (r *roomCore) refuse(ctx context.Context, entries []entry, attempt int64, c
 	}
 	r.stats().refused.Add(1)
 	reply := openReply{Refusal: ErrNotOpened, NotOpened: true}
-	var named *matchmaking.AbortError
-	if errors.As(cause, &named) {
+	if named, ok := errors.AsType[*matchmaking.AbortError](cause); ok {
 		reply.Players = named.Players
 	}
 	if coded := codedError(cause); coded != nil {

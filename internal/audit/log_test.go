@@ -31,7 +31,7 @@ func TestDroppedEntriesAreLogged(t *testing.T) {
 		troupe.Provide(node, db)
 		l := NewLog(node)
 		begin := func(number int) {
-			l.BeginAction(t.Context(), admin.Entry{At: time.Now(), Act: admin.Act{Do: strconv.Itoa(number)}})
+			l.BeginAction(t.Context(), admin.Entry{At: time.Now(), Do: strconv.Itoa(number)})
 		}
 		for number := range maxUnsaved {
 			begin(number)

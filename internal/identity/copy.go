@@ -27,7 +27,7 @@ type Copy struct {
 
 // Record returns the record of a database that takes part in c. Older versions take it for that of another cluster.
 func (c Copy) Record() Record {
-	return Record{Cluster: Cluster{Name: "moved by copy-database", ID: c.ID, Generation: 1}, Heartbeat: randomID(), Copy: &c}
+	return Record{Name: "moved by copy-database", ID: c.ID, Generation: 1, Heartbeat: randomID(), Copy: &c}
 }
 
 // Refusal returns the RefusalError for a database with this Copy, or nil if c is nil.

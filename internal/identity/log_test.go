@@ -27,7 +27,7 @@ func (l *applyingLog) List(string) []core.KV { return slices.Clone(l.keys) }
 func TestProposalsOfOneEntry(t *testing.T) {
 	g := &Guard{}
 	proposalOf := func(node string) core.KV {
-		value, err := json.Marshal(proposal{Cluster: Cluster{ID: node, Generation: 1}, Scope: g.scope()})
+		value, err := json.Marshal(proposal{ID: node, Generation: 1, Scope: g.scope()})
 		require.NoError(t, err)
 		return core.KV{Key: proposalPrefix + node + "/x", Value: value, Version: 10}
 	}

@@ -184,7 +184,7 @@ func TestLimitOfTheUserStays(t *testing.T) {
 func TestLimitInEnvironmentRefusesLogins(t *testing.T) {
 	const limit = 100 * mib
 	for fixed, isLimit := range map[int64]bool{0: true, limit: false} {
-		p := &process{environment: true, fixed: fixed, reading: reading{limit: limit}}
+		p := &process{environment: true, fixed: fixed, limit: limit}
 		inContainer(t, p, true, func(t *testing.T, run func(time.Duration)) {
 			p.allocate(fixed)
 			p.collect()
@@ -245,7 +245,7 @@ func TestBudget(t *testing.T) {
 		"unknown page cache": {256, map[string]string{groups: "0::/\n", v2 + "memory.max": size(256), v2 + "memory.current": size(250)}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := &process{reading: reading{limit: math.MaxInt64, resident: resident * mib}}
+			p := &process{limit: math.MaxInt64, resident: resident * mib}
 			guard := newGuard(filesOf(test.files), 0, p, true, p)
 			if test.available == none {
 				require.Nil(t, guard)

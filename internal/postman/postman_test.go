@@ -53,7 +53,7 @@ func (b *fakeBroker) turn(of troupe.Ref) chan struct{} {
 func (b *fakeBroker) write(to troupe.Ref) postman.Letter {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	l := postman.Letter{To: to, Stored: time.Now(), Arrival: troupe.Arrival{At: troupe.Mark{Era: era, Seq: uint64(len(b.stream) + 1)}, Method: "M"}}
+	l := postman.Letter{To: to, Stored: time.Now(), At: troupe.Mark{Era: era, Seq: uint64(len(b.stream) + 1)}, Method: "M"}
 	b.stream, b.sent = append(b.stream, l), append(b.sent, time.Now())
 	return l
 }

@@ -31,8 +31,8 @@ func encode[T any](t *testing.T, args T) []byte {
 
 func newTally() *Tally {
 	return NewTally([]troupe.KindInfo{{Name: "hero", Methods: []troupe.AnyMethod{
-		&troupe.Method[awardArgs[prize], struct{}]{MethodInfo: troupe.MethodInfo{Name: "Award", Durable: true, ArgNames: []string{"first"}}},
-		&troupe.Method[struct{}, struct{}]{MethodInfo: troupe.MethodInfo{Name: "Look"}},
+		&troupe.Method[awardArgs[prize], struct{}]{Name: "Award", Durable: true, ArgNames: []string{"first"}},
+		&troupe.Method[struct{}, struct{}]{Name: "Look"},
 	}}}, map[string]string{"hero": "player"})
 }
 

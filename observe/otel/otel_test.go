@@ -133,8 +133,8 @@ func TestLogs(t *testing.T) {
 type idle struct{ troupe.Actor }
 
 var nop = &troupe.Method[struct{}, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "Nop", Number: 1},
-	Invoke:     func(context.Context, any, *struct{}, *struct{}) error { return nil },
+	Name: "Nop", Number: 1,
+	Invoke: func(context.Context, any, *struct{}, *struct{}) error { return nil },
 }
 
 func (*idle) TroupeMethods() []troupe.AnyMethod { return []troupe.AnyMethod{nop} }

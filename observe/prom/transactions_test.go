@@ -28,8 +28,8 @@ type till struct {
 }
 
 var tillCheck = &troupe.Method[struct{}, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "Check", Number: 1, Step: true},
-	Invoke:     func(context.Context, any, *struct{}, *struct{}) error { return nil },
+	Name: "Check", Number: 1, Step: true,
+	Invoke: func(context.Context, any, *struct{}, *struct{}) error { return nil },
 }
 
 func (*till) TroupeMethods() []troupe.AnyMethod      { return []troupe.AnyMethod{tillCheck} }

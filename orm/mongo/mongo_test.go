@@ -43,7 +43,7 @@ func TestSilentServerIsNoticedBeforeASaveTimesOut(t *testing.T) {
 // TestClassify: errors that come again each time are told from those that pass.
 func TestClassify(t *testing.T) {
 	bulk := func(code int) error {
-		return mongo.BulkWriteException{WriteErrors: []mongo.BulkWriteError{{WriteError: mongo.WriteError{Code: code}}}}
+		return mongo.BulkWriteException{WriteErrors: []mongo.BulkWriteError{{Code: code}}}
 	}
 	for _, test := range []struct {
 		name string

@@ -68,7 +68,7 @@ func (s *lockingStore) Install(ctx context.Context, fences []orm.Install) ([]orm
 type saver struct{ account }
 
 var earn = &troupe.Method[struct{}, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "Earn", Number: 2},
+	Name: "Earn", Number: 2,
 	Invoke: func(ctx context.Context, self any, _, _ *struct{}) error {
 		self.(*saver).doc.Data.Gold++
 		return self.(*saver).doc.Save(ctx)
@@ -76,7 +76,7 @@ var earn = &troupe.Method[struct{}, struct{}]{
 }
 
 var pay = &troupe.Method[int64, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "Pay", Number: 1, Step: true},
+	Name: "Pay", Number: 1, Step: true,
 	Invoke: func(_ context.Context, self any, gold *int64, _ *struct{}) error {
 		self.(*saver).doc.Data.Gold += *gold
 		return nil

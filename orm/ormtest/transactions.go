@@ -32,7 +32,7 @@ type bookArgs struct{ Transfer, Gold int64 }
 
 // book is a step, as the generator would declare it.
 var book = &troupe.Method[bookArgs, struct{}]{
-	MethodInfo: troupe.MethodInfo{Name: "Book", Number: 1, Step: true},
+	Name: "Book", Number: 1, Step: true,
 	Invoke: func(_ context.Context, self any, args *bookArgs, _ *struct{}) error {
 		d := &self.(*account).doc.Data
 		d.Gold, d.Transfers = d.Gold+args.Gold, append(d.Transfers, args.Transfer)

@@ -44,11 +44,11 @@ type namedActor struct {
 
 var (
 	look = &troupe.Method[struct{}, struct{}]{
-		MethodInfo: troupe.MethodInfo{Name: "Look", Number: 1, Step: true},
-		Invoke:     func(context.Context, any, *struct{}, *struct{}) error { return nil },
+		Name: "Look", Number: 1, Step: true,
+		Invoke: func(context.Context, any, *struct{}, *struct{}) error { return nil },
 	}
 	createAndDelete = &troupe.Method[struct{}, struct{}]{
-		MethodInfo: troupe.MethodInfo{Name: "CreateAndDelete", Number: 2},
+		Name: "CreateAndDelete", Number: 2,
 		Invoke: func(ctx context.Context, self any, _, _ *struct{}) error {
 			doc := &self.(*namedActor).doc
 			doc.Data.Gold = 1

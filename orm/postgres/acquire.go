@@ -141,8 +141,7 @@ func (s *Store) isRefusal(ctx context.Context, err error) bool {
 	if !errors.As(err, new(*pgconn.ConnectError)) {
 		return false
 	}
-	var answer *pgconn.PgError
-	if errors.As(err, &answer) {
+	if answer, ok := errors.AsType[*pgconn.PgError](err); ok {
 		gotNoSession := answer.Message == "query_wait_timeout" && s.hasSessions()
 		return answer.Code == "53300" || poolerIsFull.MatchString(answer.Message) || gotNoSession
 	}

@@ -36,8 +36,7 @@ const poolerRemedy = "; the server seems to be a connection pooler: add pgbounce
 func deadlocked(err error) bool { return code(err) == "40P01" || code(err) == "40001" }
 
 func code(err error) string {
-	var e *pgconn.PgError
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return e.Code
 	}
 	return ""

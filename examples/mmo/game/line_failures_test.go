@@ -148,7 +148,7 @@ func TestHeroLeavesABrokenLine(t *testing.T) {
 }
 
 func TestRepeatedStatsHealOnce(t *testing.T) {
-	h := Hero{Creature: Creature{HP: 10}}
+	h := Hero{HP: 10}
 	for _, step := range []struct{ drunk, hp int64 }{{0, 10}, {40, 50}, {40, 50}, {0, 50}, {55, 65}, {500, 100}} {
 		h.apply(Stats{Level: 1, MaxHP: 100, Drunk: step.drunk})
 		require.EqualValues(t, step.hp, h.HP, "%+v", step)

@@ -57,7 +57,7 @@ type loginArgs struct {
 
 // setLogin is what troupe gen writes for a durable handler with //troupe:secret pin.
 var setLogin = &troupe.Method[loginArgs, struct{ Login Login }]{
-	MethodInfo: troupe.MethodInfo{Name: "SetLogin", Number: 1, Durable: true, ArgNames: []string{"mode", "login", "pin"}, Secret: []string{"pin"}},
+	Name: "SetLogin", Number: 1, Durable: true, ArgNames: []string{"mode", "login", "pin"}, Secret: []string{"pin"},
 	Invoke: func(_ context.Context, self any, args *loginArgs, reply *struct{ Login Login }) error {
 		switch args.Mode {
 		case "fail":

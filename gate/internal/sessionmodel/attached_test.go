@@ -158,7 +158,7 @@ func TestAttachedModel(t *testing.T) {
 			t.Run(fmt.Sprintf("nodes=%d/seed=%d", nodes, seed), func(t *testing.T) {
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
-					m := &attachedModel{model: model{world: startWorld(t, nodes, seed), random: rand.New(rand.NewPCG(seed, 0)), hasHerald: seed%3 != 0}}
+					m := &attachedModel{world: startWorld(t, nodes, seed), random: rand.New(rand.NewPCG(seed, 0)), hasHerald: seed%3 != 0}
 					m.ledger.attached.Store(true)
 					m.run()
 				})

@@ -96,8 +96,7 @@ func (c *Stream) Read(p []byte) (int, error) {
 	if w := c.Watchable(); w != nil {
 		w.Wait() // block again, to drain the connection
 	}
-	var broken violationError
-	if errors.As(c.failed, &broken) {
+	if broken, ok := errors.AsType[violationError](c.failed); ok {
 		c.answer()
 		return 0, c.cfg.Violation(string(broken))
 	}

@@ -29,8 +29,8 @@ type marked struct{ troupe.Actor }
 
 func markedMethod(name string, number int32, access troupe.Access) troupe.AnyMethod {
 	return &troupe.Method[struct{}, struct{}]{
-		MethodInfo: troupe.MethodInfo{Name: name, Number: number, Access: access},
-		Invoke:     func(context.Context, any, *struct{}, *struct{}) error { return nil },
+		Name: name, Number: number, Access: access,
+		Invoke: func(context.Context, any, *struct{}, *struct{}) error { return nil },
 	}
 }
 
@@ -39,8 +39,8 @@ var markedMethods = []troupe.AnyMethod{
 	markedMethod("GiveGold", 2, troupe.AccessServer),
 	markedMethod("Ban", 3, troupe.AccessSystem),
 	&troupe.Method[fromGateArgs, struct{}]{
-		MethodInfo: troupe.MethodInfo{Name: "Session", Number: 4},
-		Invoke:     func(context.Context, any, *fromGateArgs, *struct{}) error { return nil },
+		Name: "Session", Number: 4,
+		Invoke: func(context.Context, any, *fromGateArgs, *struct{}) error { return nil },
 	},
 }
 

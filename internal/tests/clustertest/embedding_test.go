@@ -29,9 +29,9 @@ type (
 
 func echoMethod[A any](name string, number int32, parseArgs, parseReply func([]byte, *A) error) *troupe.Method[A, A] {
 	return &troupe.Method[A, A]{
-		MethodInfo: troupe.MethodInfo{Name: name, Number: number},
-		Invoke:     func(_ context.Context, _ any, args, reply *A) error { *reply = *args; return nil },
-		ParseArgs:  parseArgs, ParseReply: parseReply,
+		Name: name, Number: number,
+		Invoke:    func(_ context.Context, _ any, args, reply *A) error { *reply = *args; return nil },
+		ParseArgs: parseArgs, ParseReply: parseReply,
 	}
 }
 

@@ -15,8 +15,8 @@ type restrictedErase struct{ troupe.Actor }
 
 func (*restrictedErase) TroupeMethods() []troupe.AnyMethod {
 	return []troupe.AnyMethod{&troupe.Method[struct{}, struct{}]{
-		MethodInfo: troupe.MethodInfo{Name: "Erase", Number: 1, Access: troupe.AccessSystem},
-		Invoke:     func(context.Context, any, *struct{}, *struct{}) error { return nil },
+		Name: "Erase", Number: 1, Access: troupe.AccessSystem,
+		Invoke: func(context.Context, any, *struct{}, *struct{}) error { return nil },
 	}}
 }
 

@@ -490,7 +490,7 @@ type takeArgs struct {
 type takeReply struct{ Number int64 }
 
 var safeTake = &troupe.Method[takeArgs, takeReply]{
-	MethodInfo: troupe.MethodInfo{Name: "Take", Number: 1, ArgNames: []string{"number", "pin"}, Secret: []string{"pin"}},
+	Name: "Take", Number: 1, ArgNames: []string{"number", "pin"}, Secret: []string{"pin"},
 	Invoke: func(ctx context.Context, self any, args *takeArgs, reply *takeReply) (err error) {
 		reply.Number, err = self.(*safe).Take(ctx, args.Number, args.Pin)
 		return err

@@ -31,7 +31,7 @@ const odd = 1 << 63
 
 func ledgerMethod(name string, number int32, mark uint64) *troupe.Method[counterData, CounterNone] {
 	return &troupe.Method[counterData, CounterNone]{
-		MethodInfo: troupe.MethodInfo{Name: name, Number: number},
+		Name: name, Number: number,
 		Invoke: func(_ context.Context, self any, a *counterData, _ *CounterNone) error {
 			self.(*ledger).note(a.Data, mark)
 			return nil
@@ -53,7 +53,7 @@ var (
 	ledgerNote = ledgerMethod("Note", 1, 0)
 	ledgerMark = ledgerMethod("Mark", 2, odd)
 	LedgerAll  = troupe.Method[CounterNone, ledgerHeard]{
-		MethodInfo: troupe.MethodInfo{Name: "All", Number: 3},
+		Name: "All", Number: 3,
 		Invoke: func(_ context.Context, self any, _ *CounterNone, r *ledgerHeard) error {
 			r.List = self.(*ledger).heard
 			return nil

@@ -59,7 +59,7 @@ func (b *box) wait(timers int64) {
 
 var (
 	boxNote = troupe.Method[counterValue, CounterNone]{
-		MethodInfo: troupe.MethodInfo{Name: "Note", Number: 1},
+		Name: "Note", Number: 1,
 		Invoke: func(_ context.Context, self any, a *counterValue, _ *CounterNone) error {
 			self.(*box).note(a.V)
 			return nil
@@ -67,7 +67,7 @@ var (
 		AppendArgs: appendValue, ParseArgs: parseValue, AppendReply: appendNone, ParseReply: parseNone,
 	}
 	boxWait = troupe.Method[counterValue, CounterNone]{
-		MethodInfo: troupe.MethodInfo{Name: "Wait", Number: 2},
+		Name: "Wait", Number: 2,
 		Invoke: func(_ context.Context, self any, a *counterValue, _ *CounterNone) error {
 			self.(*box).wait(a.V)
 			return nil

@@ -42,7 +42,7 @@ func (l *neighborLog) all() []numbered {
 
 var (
 	neighborNote = &troupe.Method[numbered, CounterNone]{
-		MethodInfo: troupe.MethodInfo{Name: "Note", Number: 1},
+		Name: "Note", Number: 1,
 		Invoke: func(_ context.Context, self any, args *numbered, _ *CounterNone) error {
 			log, _ := troupe.Service[*neighborLog](self.(*nearActor))
 			log.mu.Lock()
@@ -52,7 +52,7 @@ var (
 		},
 	}
 	neighborRun = &troupe.Method[func(*nearActor), CounterNone]{
-		MethodInfo: troupe.MethodInfo{Name: "Run", Number: 2},
+		Name: "Run", Number: 2,
 		Invoke: func(_ context.Context, self any, run *func(*nearActor), _ *CounterNone) error {
 			(*run)(self.(*nearActor))
 			return nil
@@ -156,7 +156,7 @@ type slowReader struct {
 type bareNumber struct{ Number int64 }
 
 var slowRead = &troupe.Method[bareNumber, CounterNone]{
-	MethodInfo: troupe.MethodInfo{Name: "Read", Number: 1},
+	Name: "Read", Number: 1,
 	Invoke: func(_ context.Context, self any, args *bareNumber, _ *CounterNone) error {
 		time.Sleep(time.Millisecond)
 		self.(*slowReader).read <- args.Number

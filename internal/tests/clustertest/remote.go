@@ -140,7 +140,7 @@ func parseNone([]byte, *CounterNone) error { return nil }
 
 var (
 	counterNext = troupe.Method[counterValue, counterValue]{
-		MethodInfo: troupe.MethodInfo{Name: "Next", Number: 1},
+		Name: "Next", Number: 1,
 		Invoke: func(ctx context.Context, self any, a *counterValue, r *counterValue) (err error) {
 			r.V, err = self.(*counter).Next(ctx, a.V)
 			return err
@@ -148,7 +148,7 @@ var (
 		AppendArgs: appendValue, ParseArgs: parseValue, AppendReply: appendValue, ParseReply: parseValue,
 	}
 	counterAdd = troupe.Method[counterData, CounterNone]{
-		MethodInfo: troupe.MethodInfo{Name: "Add", Number: 2},
+		Name: "Add", Number: 2,
 		Invoke: func(ctx context.Context, self any, a *counterData, _ *CounterNone) error {
 			return self.(*counter).Add(ctx, a.Data)
 		},
@@ -160,7 +160,7 @@ var (
 		AppendReply: appendNone, ParseReply: parseNone,
 	}
 	counterCount = troupe.Method[CounterNone, counterValue]{
-		MethodInfo: troupe.MethodInfo{Name: "Count", Number: 3},
+		Name: "Count", Number: 3,
 		Invoke: func(ctx context.Context, self any, _ *CounterNone, r *counterValue) (err error) {
 			r.V, err = self.(*counter).Count(ctx)
 			return err

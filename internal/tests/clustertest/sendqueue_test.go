@@ -322,8 +322,7 @@ func TestReplyBeyondTheLimitIsReported(t *testing.T) {
 		time.AfterFunc(time.Second, func() { shipped <- n.Call(bg, ref, "Ship", nil, 16<<10) })
 		begun, lost := time.Now(), 0
 		for _, err := range c.callAtOnce(100, ref, "Order") {
-			var failed *troupe.CallError
-			if errors.As(err, &failed) {
+			if failed, ok := errors.AsType[*troupe.CallError](err); ok {
 				require.ErrorIs(t, err, troupe.ErrUnreachable)
 				require.False(t, failed.SafeToRetry())
 				lost++

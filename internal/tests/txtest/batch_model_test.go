@@ -37,7 +37,7 @@ func TestGuildBank(t *testing.T) {
 	for seed := range uint64(count) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				g := &guildBank{bank: bank{world: newWorld(t, options{disk: true}), seed: seed}, orders: map[int64]guildOrder{}}
+				g := &guildBank{world: newWorld(t, options{disk: true}), seed: seed, orders: map[int64]guildOrder{}}
 				g.run(faults)
 			})
 		})

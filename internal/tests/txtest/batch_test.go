@@ -316,7 +316,7 @@ func TestBatchCommitsWithoutTheTransactionAtFault(t *testing.T) {
 			}))
 		}},
 		"not a step": {want: troupe.ErrUnknownMethod, action: func(w *world, id int64) func() error {
-			unknown := &troupe.Method[struct{}, struct{}]{MethodInfo: troupe.MethodInfo{Name: "Newer", Step: true}}
+			unknown := &troupe.Method[struct{}, struct{}]{Name: "Newer", Step: true}
 			step := troupe.StepOf(troupe.HandleOf(w.Node(client), troupe.ID("a-guild", guildID)), unknown, struct{}{})
 			return func() error { return w.within(id, w.step(id, doomed(-1)), step) }
 		}},

@@ -162,8 +162,8 @@ type reader struct{ troupe.Actor }
 
 func (*reader) TroupeMethods() []troupe.AnyMethod {
 	return []troupe.AnyMethod{&troupe.Method[struct{}, struct{ N int }]{
-		MethodInfo: troupe.MethodInfo{Name: "Read", Number: 1, Step: true},
-		Invoke:     func(context.Context, any, *struct{}, *struct{ N int }) error { return nil },
+		Name: "Read", Number: 1, Step: true,
+		Invoke: func(context.Context, any, *struct{}, *struct{ N int }) error { return nil },
 	}}
 }
 
@@ -302,7 +302,7 @@ func TestAccess(t *testing.T) {
 		requireNotCommitted(t, err, troupe.ErrAccess)
 		require.ErrorContains(t, err, "//troupe:step")
 
-		newer := &troupe.Method[struct{}, struct{}]{MethodInfo: troupe.MethodInfo{Name: "Added", Number: 99, Step: true}}
+		newer := &troupe.Method[struct{}, struct{}]{Name: "Added", Number: 99, Step: true}
 		requireNotCommitted(t, w.atomically(w.step(0, doomed(1)), troupe.StepOf(w.account(1).Handle, newer, struct{}{})), troupe.ErrUnknownMethod)
 
 		_, err = w.Node(0).CallEncoded(t.Context(), troupe.ID("account", 0), 1<<16-2, nil, troupe.AccessClient)

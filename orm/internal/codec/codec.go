@@ -41,7 +41,7 @@ func (c *Codec) AppendPublic(buf []byte, p *shadow.Plan, ptr unsafe.Pointer) ([]
 // Decode reads all of data into the zero value at ptr. It refuses a member that the type has no field
 // for, unless the type declares that member as removed.
 func (c *Codec) Decode(data []byte, p *shadow.Plan, ptr unsafe.Pointer) *Error {
-	d := decoder{scanner: scanner{data: data}, zones: &c.zones}
+	d := decoder{data: data, zones: &c.zones}
 	return d.decodeAll(p, ptr)
 }
 
@@ -54,7 +54,7 @@ type Skipped struct {
 // DecodeLenient is Decode, but skips unknown members. If any are present, the caller must use
 // KeepUnknown when it saves the value.
 func (c *Codec) DecodeLenient(data []byte, p *shadow.Plan, ptr unsafe.Pointer) (Skipped, *Error) {
-	d := decoder{scanner: scanner{data: data}, zones: &c.zones, lenient: true}
+	d := decoder{data: data, zones: &c.zones, lenient: true}
 	bad := d.decodeAll(p, ptr)
 	return d.skipped, bad
 }
@@ -70,7 +70,7 @@ func (c *Codec) DecodeDocument(data []byte, p *shadow.Plan, ptr unsafe.Pointer) 
 
 // Fits reports whether Decode accepts data, and whether a float would then be saved as another number.
 func (c *Codec) Fits(data []byte, p *shadow.Plan) (fits, rounded bool) {
-	d := decoder{scanner: scanner{data: data}, zones: &c.zones, exact: true}
+	d := decoder{data: data, zones: &c.zones, exact: true}
 	bad := d.decodeAll(p, reflect.New(p.Type).UnsafePointer())
 	return bad == nil, d.rounded
 }

@@ -173,7 +173,7 @@ func (m *merger) pair(list *shadow.Plan, stored, fresh []Part) [][]byte {
 // known returns a stored value as an encoder writes it, which is without unknown members.
 func (m *merger) known(p *shadow.Plan, stored []byte) []byte {
 	value := reflect.New(p.Type).UnsafePointer()
-	d, e := decoder{scanner: scanner{data: stored}, zones: m.zones, lenient: true}, encoder{zones: m.zones}
+	d, e := decoder{data: stored, zones: m.zones, lenient: true}, encoder{zones: m.zones}
 	if d.decode(p, value) != nil || e.encode(p, value) != nil {
 		return stored // not reached: the whole document has been decoded
 	}

@@ -60,7 +60,7 @@ func (d *database) many(ctx context.Context, _ *orm.Table, keys []string, maxSiz
 	}
 	rows := make(Rows)
 	for _, key := range keys {
-		row := Row{Row: orm.Row{Key: key, Token: orm.Token{Seq: uint64(time.Now().UnixNano())}}, Size: sizeOf(key)}
+		row := Row{Key: key, Token: orm.Token{Seq: uint64(time.Now().UnixNano())}, Size: sizeOf(key)}
 		if row.Size <= maxSize {
 			row.Data = []byte(key)
 		}

@@ -79,8 +79,7 @@ func (w *Wolf) sniff[T any]() {}
 type Night int
 `)
 	_, err := w.gen("./x")
-	var errs load.Errors
-	if !errors.As(err, &errs) {
+	if _, ok := errors.AsType[load.Errors](err); !ok {
 		t.Fatalf("got %v, want load.Errors", err)
 	}
 	for _, text := range []string{

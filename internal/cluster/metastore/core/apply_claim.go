@@ -89,7 +89,7 @@ func (p *place) emit(claimed bool, c claim, node string) {
 }
 
 func all(n int, code Code) Result {
-	res := Result{Outcome: Outcome{Code: code}, Items: make([]Outcome, n)}
+	res := Result{Code: code, Items: make([]Outcome, n)}
 	for i := range res.Items {
 		res.Items[i].Code = code
 	}

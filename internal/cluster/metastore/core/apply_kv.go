@@ -34,7 +34,7 @@ func (s *State) kvWrite(c KVWrite) Result {
 	}
 	k := reqKey{c.Session, c.Req}
 	if a, ok := get(s.answers, k); ok {
-		return Result{Outcome: Outcome{Code: a.code, Epoch: a.version}}
+		return Result{Code: a.code, Epoch: a.version}
 	}
 	if len(s.requests[c.Session]) >= maxRequests {
 		return no(CodeExhausted)
@@ -70,7 +70,7 @@ func (s *State) kvApply(c KVWrite) Result {
 	}
 	conditional := c.Mode == KVCAS || (c.Mode == KVDelete && c.Version != 0)
 	if conditional && c.Version != version {
-		return Result{Outcome: Outcome{Code: CodeConflict, Epoch: version}}
+		return Result{Code: CodeConflict, Epoch: version}
 	}
 	if c.Mode == KVDelete {
 		if !ok {

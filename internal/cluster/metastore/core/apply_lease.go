@@ -19,7 +19,7 @@ func (s *State) acquireLease(c AcquireLease) Result {
 		case old.session == by.Epoch:
 			return yes(old.epoch) // a retry
 		case owner.Alive():
-			return Result{Outcome: Outcome{Code: CodeOwned, Epoch: old.epoch, Session: old.session, Node: owner.Node}}
+			return Result{Code: CodeOwned, Epoch: old.epoch, Session: old.session, Node: owner.Node}
 		case old.epoch == s.index:
 			return no(CodeRetry) // I1
 		}
@@ -56,7 +56,7 @@ func (s *State) heldLease(session uint64, name string, epoch uint64) (lease, Res
 	case !ok || !owner.Alive():
 		return l, no(CodeAbsent)
 	case l.session != by.Epoch || l.epoch != epoch:
-		return l, Result{Outcome: Outcome{Code: CodeStale, Epoch: l.epoch, Session: l.session, Node: owner.Node}}
+		return l, Result{Code: CodeStale, Epoch: l.epoch, Session: l.session, Node: owner.Node}
 	}
 	return l, Result{}
 }

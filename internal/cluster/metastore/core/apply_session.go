@@ -35,7 +35,7 @@ func (s *State) openSession(c OpenSession) Result {
 	}
 	if rival != nil {
 		if rival.Epoch != c.Replaces || !proves(rival, c.Secret) {
-			return Result{Outcome: Outcome{Code: CodeBusy, Session: rival.Epoch, Node: rival.Node}}
+			return Result{Code: CodeBusy, Session: rival.Epoch, Node: rival.Node}
 		}
 		s.kill(rival)
 	}

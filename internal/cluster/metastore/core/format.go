@@ -55,11 +55,11 @@ func (s *State) setFormat(c SetActiveFormat) (Result, error) {
 	}
 	now := s.format.Load()
 	if c.Format < now {
-		return Result{Outcome: Outcome{Code: CodeConflict}, Value: uint64(now)}, nil
+		return Result{Code: CodeConflict, Value: uint64(now)}, nil
 	}
 	for v := range s.allSessions {
 		if v.Alive() && v.Info.understood() < c.Format {
-			return Result{Outcome: Outcome{Code: CodeOldFormat}, Value: uint64(now)}, nil
+			return Result{Code: CodeOldFormat, Value: uint64(now)}, nil
 		}
 	}
 	s.format.Store(c.Format)

@@ -300,9 +300,9 @@ func (s *State) emit(c Change) {
 	s.changes = append(s.changes, c)
 }
 
-func no(code Code) Result { return Result{Outcome: Outcome{Code: code}} }
+func no(code Code) Result { return Result{Code: code} }
 
-func yes(epoch uint64) Result { return Result{Outcome: Outcome{Epoch: epoch}} }
+func yes(epoch uint64) Result { return Result{Epoch: epoch} }
 
 func (s *State) initCluster(c InitCluster) Result {
 	hasOtherID := s.cluster != (ClusterID{}) && s.cluster != c.Cluster
@@ -319,7 +319,7 @@ func (s *State) setGeneration(c SetGeneration) Result {
 		return Result{Value: now} // a retry
 	}
 	if now != c.From || c.To < c.From {
-		return Result{Outcome: Outcome{Code: CodeConflict}, Value: now}
+		return Result{Code: CodeConflict, Value: now}
 	}
 	s.generation.Store(c.To)
 	s.emit(Change{Type: ChangeGeneration, Epoch: c.To})
