@@ -64,7 +64,7 @@ func readJSON(text []byte) (*value, error) {
 func (r *reader) withLine(err error) error {
 	at := r.dec.InputOffset()
 	if _, ok := errors.AsType[*json.SyntaxError](err); ok {
-		// The offsets of Decoder.Token differ between Go releases, and are too low in Go 1.26.
+		// The offsets of Decoder.Token differ between Go releases.
 		if syntax, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(r.text, new(json.RawMessage))); ok {
 			err, at = syntax, max(syntax.Offset-1, 0)
 		}
