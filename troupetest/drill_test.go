@@ -155,9 +155,11 @@ func (c *counted) lifecycle() *lifecycle {
 	return l
 }
 
-func (c *counted) OnActivate(context.Context) error   { c.lifecycle().activations.Add(1); return nil }
+func (c *counted) OnActivate(context.Context) error { c.lifecycle().activations.Add(1); return nil }
+
 func (c *counted) OnDeactivate(context.Context) error { c.lifecycle().deactivations.Add(1); return nil }
-func (*counted) Wake(context.Context) error           { return nil }
+
+func (*counted) Wake(context.Context) error { return nil }
 
 // TestDrillOperations: each operation has its effect on a real cluster.
 func TestDrillOperations(t *testing.T) {

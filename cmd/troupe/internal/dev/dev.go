@@ -139,7 +139,7 @@ func (d *session) watch(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-d.exited:
+		case <-d.exited: //nolint:errcheck // ProcessState has the same result
 			state := d.server.ProcessState
 			if d.forgetServer(); ctx.Err() == nil { // the terminal sends Ctrl-C to the server too
 				d.say("the server has stopped (%v); it starts again after the next change", state)
