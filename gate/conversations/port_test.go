@@ -70,7 +70,7 @@ func (p *port) accept(conn *mutable) {
 	p.mu.Unlock()
 	if down {
 		_ = conn.SetReadDeadline(time.Now().Add(time.Second))
-		_, _ = conn.Read(make([]byte, 1)) // Node.js 20 says nothing of a connection that ends before its request
+		_, _ = conn.Read(make([]byte, 1)) // the client must see the end of the connection after its request
 		_ = conn.Close()
 		return
 	}

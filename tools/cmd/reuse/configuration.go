@@ -26,7 +26,7 @@ import (
 var irrelevantVariable = regexp.MustCompile(`^(` +
 	`_|PWD|OLDPWD|SHLVL|COLUMNS|LINES|WINDOWID|(TERM|TMUX|SSH_|XDG_SESSION_)\w*|` + // of the shell and the terminal
 	`MAKE\w*|MFLAGS|SEEDS|SERVERS|FUZZTIME|FUZZJOBS|FROM|` + // make turns these into arguments
-	`GOGC|GOTOOLCHAIN` + // set by some targets; the settings have GOVERSION
+	`GOGC|GOTOOLCHAIN` + // some targets set GOGC, and the settings have GOVERSION
 	`)=`)
 
 // currentConfiguration returns a digest of everything but files that a result depends on.
