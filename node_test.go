@@ -523,17 +523,14 @@ func TestMetrics(t *testing.T) {
 	require.NotZero(t, r.values[SampleMailboxAgeSeconds])
 }
 
-// TestLate: a node whose processors are busy knows it, has a line, and is normal again soon
-// after.
+// TestLate: a node whose CPUs are busy detects its scheduler latency, queues calls, and recovers.
 func TestLate(t *testing.T) {
 	n := startNode(t, Config{CallTimeout: time.Minute}, Virtual[probe]("probe"))
-	under := n.beginCall(nil, n.now()+int64(time.Hour), nil)
-	defer n.discardCall(under)
 	var spin atomic.Bool
 	spin.Store(true)
 	for range 16 * runtime.GOMAXPROCS(0) {
 		go func() {
-			for spin.Load() { // that is what it is for
+			for spin.Load() { // keeps a CPU busy
 			}
 		}()
 	}
@@ -546,12 +543,15 @@ func TestLate(t *testing.T) {
 			}
 		}
 	}
-	until("the node does not know that it is late", func() bool { return n.monitor.Local.Active() && n.Health().Late > DefaultLate })
+	until("the node has not detected the overload", func() bool {
+		n.discardCall(n.beginCall(nil, 0, nil)) // the node samples only while calls begin
+		return n.monitor.Local.Active() && n.Health().Late > DefaultLate
+	})
 	if err := n.Call(t.Context(), ID("probe", 1), "Log", nil); err != nil {
-		t.Errorf("a call while the node is late: %v", err)
+		t.Errorf("a call while the node is overloaded: %v", err)
 	}
 	spin.Store(false)
-	until("the line is still there", func() bool { return !n.monitor.Local.Active() })
+	until("the node still queues calls", func() bool { return !n.monitor.Local.Active() })
 }
 
 // unsampledNode returns a node that is not started, so that the test supplies all latency samples.
