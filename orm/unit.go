@@ -579,7 +579,8 @@ func (u *unit) written(j *job) {
 	}
 	if u.gone.Load() {
 		refused := j.err != nil && !errors.Is(j.err, ErrFenced) && !errors.Is(j.err, ErrClosed)
-		if last && refused {
+		callerIsTold := j.notify != nil // the caller of SaveLater has confirmed none of these changes
+		if last && refused && !callerIsTold {
 			u.db.lost.add(u, j.err)
 		} else if last && errors.Is(j.err, ErrFenced) {
 			u.logLoss(j.err)
