@@ -6,6 +6,7 @@ import (
 	"context"
 	"slices"
 	"sync/atomic"
+	"testing/synctest"
 	"time"
 
 	"github.com/troupe-go/troupe/internal/cluster/frame"
@@ -198,14 +199,12 @@ func (l *slowLink) Send(transport.Meta, []byte) error {
 // each is given to sends, and refused with the error that comes back. broken ends the link.
 func SlowLink(n *Node, to Ref) (sends <-chan chan error, broken func()) {
 	l := &slowLink{sends: make(chan chan error)}
-	ready := make(chan struct{})
 	n.kindOf(to.Kind).registry.get(to.ID, to.Name).pushSystem(func(c *cell) {
 		x := c.extra()
 		l.Link = x.link.Link
 		x.link = &peerLink{Link: l, session: x.link.session}
-		close(ready)
 	})
-	<-ready
+	synctest.Wait() // until the turn has ended, a message would be queued instead of sent directly
 	return l.sends, func() {
 		n.cluster.HandlePeer(transport.PeerEvent{Link: l, Peer: l.Peer(), Lane: transport.LaneMessages, Err: transport.ErrClosed})
 	}

@@ -237,6 +237,9 @@ func TestIdleActorLeavesAndCatchesUp(t *testing.T) {
 		n, stop := startHeroes(t, ormtest.NewMemory(), fstest.MapFS{"rent.json": heroChart(`{"id": "r", "while": [{"ask": "hurt", "not": true}],
 			"repeat": {"id": "s", "steps": [{"id": "w", "wait": "20s"}, {"id": "p", "do": "pay", "with": {"gold": 1}}]}}`)})
 		defer stop(false)
+		// An actor that runs during the idle sweep counts as used, so the run's timers must fall between the sweeps.
+		invoke(t, n, "Look")
+		time.Sleep(time.Second)
 		invoke(t, n, "Begin", "rent")
 		time.Sleep(10*time.Minute + time.Second)
 		require.Zero(t, n.Active("hero"))

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -177,6 +178,7 @@ func TestMoveOfAPassivatedActor(t *testing.T) {
 
 				c.Network().Set(c.Name(other), "n0", memory.Faults{Delay: 20 * time.Millisecond})
 				require.NoError(t, c.Node(other).Inspect().Passivate(bg, ref))
+				synctest.Wait() // Passivate only requests the passivation
 				time.Sleep(pause)
 				require.ErrorIs(t, c.Node(other).Inspect().Move(bg, ref, byHash), troupe.ErrNoActor)
 			})
