@@ -519,7 +519,6 @@ func (t *tap) run(c *cell) {
 			t.pause = tapPause
 			r.handOn()
 			t.wrap(&e)
-			c.extra().systemRuns++ // a message resets the idle time
 			c.redeliver(e)
 		}
 	}

@@ -943,8 +943,12 @@ func (c *cell) redeliver(e envelope) {
 	}
 	isMessage := t.env.m != flushMethod
 	c.handle(t)
-	if isMessage {
-		c.kind.count(CountTurns, 1)
+	if !isMessage {
+		return
+	}
+	c.kind.count(CountTurns, 1)
+	if x := c.ext.Load(); x != nil {
+		x.hadMessage = true
 	}
 }
 

@@ -22,6 +22,7 @@ type useExt struct {
 	systemRuns int32        // turn; system entries other than inspections since the last touchAfterRun
 	inspected  bool         // turn; an inspection has run since then
 	wasEvicted bool         // turn; the request of Evict has run since then
+	hadMessage bool         // turn; redeliver has handled a message since then
 }
 
 // track begins to watch the use of an activated virtual actor. If the kind then exceeds a bound, other actors are
@@ -78,16 +79,17 @@ func (c *cell) touchAfterRun(turns int) {
 		c.use.Mark()
 		return
 	}
-	x.housekeeping = x.housekeeping && turns == 0
+	hadMessage := turns > 0 || x.hadMessage
+	x.housekeeping = x.housekeeping && !hadMessage
 	onlyInspected := x.inspected && x.systemRuns <= 0
 	onlyMaintenance := x.housekeeping || onlyInspected
-	if turns > 0 || !onlyMaintenance {
+	if hadMessage || !onlyMaintenance {
 		c.touch()
 	}
 	if x.wasEvicted {
 		c.kind.bounds.Stay(x.bound, false)
 	}
-	x.inspected, x.wasEvicted, x.systemRuns = false, false, 0
+	x.inspected, x.wasEvicted, x.hadMessage, x.systemRuns = false, false, false, 0
 }
 
 // stateBytes returns the actor's StateBytes, or the previous size if that method panics.

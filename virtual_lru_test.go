@@ -244,3 +244,22 @@ func TestMessageBehindASystemEntryIsCounted(t *testing.T) {
 		require.EqualValues(t, 2, n.Count("tenant", CountTurns))
 	})
 }
+
+func TestMessageBehindHousekeepingRestartsIdleTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n, _ := startTenants(t, Config{}, IdleAfter(time.Minute))
+		require.NoError(t, n.Call(bg, ID("tenant", 1), "Ping", nil))
+		time.Sleep(40 * time.Second)
+		h, e, err := prepare(n, ID("tenant", 1), "Ping", nil)
+		require.NoError(t, err)
+		require.True(t, h.to.tryAcquire())
+		Housekeep(h.to.actor.actorBase(), time.Second, func(context.Context) {})
+		time.Sleep(2 * time.Second) // the turn of Housekeep waits in the system lane
+		h.to.start(&job{env: e}, nil)
+
+		time.Sleep(50 * time.Second)
+		require.Equal(t, 1, n.Active("tenant"))
+		time.Sleep(30 * time.Second)
+		require.Zero(t, n.Active("tenant"))
+	})
+}
