@@ -162,6 +162,7 @@ func TestDirectoryBoundsTheMessages(t *testing.T) {
 		}), "probe")
 		require.Equal(t, map[int32]int{home: 6, hasMethod.Number: 1, packet: 2}, cost(func() {
 			require.NoError(t, w.c.Node(0).Inspect().Passivate(t.Context(), player))
+			synctest.Wait() // Passivate only requests the passivation
 			require.NoError(t, w.c.Node(0).Call(t.Context(), player, "Tell", nil, "found"))
 		}), "new activation")
 		session := w.gates["n1"].List()[0].Session

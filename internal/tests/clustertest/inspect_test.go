@@ -631,7 +631,8 @@ func TestInspectionDoesNotDelayPassivation(t *testing.T) {
 			ref := troupe.ID("lingerer", 1)
 			require.NoError(t, n.Send(ref, "Work"))
 			for end := time.Now().Add(14 * time.Second); err == nil && time.Now().Before(end); {
-				time.Sleep(300 * time.Millisecond)
+				// A turn that ends during the idle sweep counts as a use, so no inspection falls on a whole second.
+				time.Sleep(310 * time.Millisecond)
 				if tap {
 					_, err = n.Inspect().Messages(bg, ref, 0)
 				} else {
