@@ -31,10 +31,11 @@ func (h *sending) checkOutgoing(codec *wire.Codec, e *envelope, args unsafe.Poin
 	if codec == nil || !h.mayLeaveNode() {
 		return nil
 	}
-	if isPlaced := h.ref.Node != "" || h.to != nil && h.to.where.Load() == whereRemote; !isPlaced {
-		if err := h.checkSizeBeforePlacement(e); err != nil {
-			return err
-		}
+	isPlaced := h.ref.Node != "" || h.to != nil && h.to.where.Load() == whereRemote
+	if isPlaced {
+		h.isSizeUnchecked = true
+	} else if err := h.checkSizeBeforeQueuing(e); err != nil {
+		return err
 	}
 	if !codec.MayBeRefused(args) {
 		return nil
@@ -46,9 +47,9 @@ func (h *sending) checkOutgoing(codec *wire.Codec, e *envelope, args unsafe.Poin
 	return checkArgs(e.m, encoded)
 }
 
-// checkSizeBeforePlacement fails with ErrTooLarge for a message that would wait for the placement of its receiver, and
-// then not fit into a frame. The only member of a cluster needs no frame.
-func (h *sending) checkSizeBeforePlacement(e *envelope) error {
+// checkSizeBeforeQueuing fails with ErrTooLarge for a message that would wait in the cell of its receiver, and then
+// not fit into a frame. The only member of a cluster needs no frame.
+func (h *sending) checkSizeBeforeQueuing(e *envelope) error {
 	if e.ptr == nil { // the arguments are a few words in the envelope
 		return nil
 	}

@@ -27,6 +27,9 @@ type sending struct {
 	here bool
 	// client: the caller passes on a client's message.
 	client bool
+	// isSizeUnchecked: checkOutgoing has left the size limit to the encoding of the frame, because the
+	// message is normally sent at once.
+	isSizeUnchecked bool
 }
 
 func sendingOf(from Caller, ref Ref) (h sending) {
@@ -144,7 +147,7 @@ func (h *sending) route(ctx context.Context, e *envelope) error {
 			return c.sendForeign(ctx, x.foreign, h.from, e)
 		}
 		if c.kind.clustered {
-			if sent, err := c.sendDirect(ctx, h.from, e); sent {
+			if sent, err := c.sendDirect(ctx, h, e); sent {
 				return err
 			}
 			h.stamp(e)

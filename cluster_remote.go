@@ -395,18 +395,23 @@ func (c *cell) takeRemote() *cellExt {
 // sendDirect is the fast path of calls to an actor on another node: the sender's
 // goroutine takes the turn of the idle remote cell and writes the frame. It
 // reports false if the caller has to queue the message in the cell. See postDirect.
-func (c *cell) sendDirect(ctx context.Context, from *cell, e *envelope) (sent bool, err error) {
+func (c *cell) sendDirect(ctx context.Context, h *sending, e *envelope) (sent bool, err error) {
 	if c.where.Load() == whereHere {
 		return false, nil
 	}
 	if x := c.takeRemote(); x != nil {
-		if sent, err := c.sendOnTurn(x, from, e); sent {
+		if sent, err := c.sendOnTurn(x, h.from, e); sent {
 			return true, err
 		}
 	}
-	err = c.admitHeld(ctx, from, e)
+	if h.isSizeUnchecked {
+		if err := h.checkSizeBeforeQueuing(e); err != nil {
+			return true, err
+		}
+	}
+	err = c.admitHeld(ctx, h.from, e)
 	if err == nil && !e.isLocalCall() {
-		from.noteQueuedIn(c)
+		h.from.noteQueuedIn(c)
 	}
 	return err != nil, err
 }

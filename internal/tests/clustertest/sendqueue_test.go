@@ -357,6 +357,37 @@ func TestMessagesForACrashedNodeAreBounded(t *testing.T) {
 	}
 }
 
+func TestOversizedMessageIsRefusedInsteadOfHeld(t *testing.T) {
+	// Each obstacle makes new messages for the actors of n2 wait on n0. It returns the number of messages that it has sent.
+	obstacles := map[string]func(c *narrowCluster, other troupe.Ref) int{
+		"broken connection": func(c *narrowCluster, _ troupe.Ref) int {
+			c.Crash(2)
+			time.Sleep(10 * linkDelay)
+			return 0
+		},
+		"full send queue": func(c *narrowCluster, other troupe.Ref) int {
+			const count = 200
+			for seq := int64(1); seq <= count; seq++ {
+				require.NoError(c.t, c.Node(0).Send(other, "Take", int64(1), seq, parcel))
+				time.Sleep(time.Microsecond)
+			}
+			return count
+		},
+	}
+	oversized := Parcel{make([]byte, 2*troupe.DefaultMaxMessageBytes)}
+	for name, obstacle := range obstacles {
+		t.Run(name, func(t *testing.T) {
+			inNarrowCluster(t, narrowConfig{}, func(t *testing.T, c *narrowCluster) {
+				refs := c.activate("stream", 2)
+				sent := obstacle(c, refs[1])
+				require.ErrorIs(t, c.Node(0).Send(refs[0], "Take", int64(1), int64(1), oversized), troupe.ErrTooLarge)
+				require.NoError(t, c.Node(0).Send(refs[0], "Take", int64(1), int64(1), parcel))
+				c.requireHandled(sent + 1)
+			})
+		})
+	}
+}
+
 // n1 has never sent a message to n2, so no connection breaks, and its placement goes on choosing n2.
 func TestFirstMessagesToACrashedNodeAreBounded(t *testing.T) {
 	const maxHeld = 1 << 20
