@@ -249,5 +249,11 @@ func isOutage(err error) bool {
 	return timedOut || disconnected || errors.Is(err, nats.ErrNoResponders) || isUnavailable(err)
 }
 
+// isServerMissing reports whether the servers have refused to create a stream because one of them is
+// down, or has not announced itself since a restart. The same code also stands for a lack of storage.
+func isServerMissing(err error) bool {
+	return isRefused(err, codeNoPeers) && !strings.Contains(err.Error(), "insufficient storage")
+}
+
 // noRoom reports whether a stream has refused a message because it is full.
 func noRoom(err error) bool { return isRefused(err, codeStoreFailed) }

@@ -200,6 +200,9 @@ func (d *delivery) noteResume(ctx context.Context) error {
 	if err != nil || saved.Era != d.s.era {
 		return err
 	}
+	if _, err := d.s.auxiliary(ctx, historySuffix, true); isServerMissing(err) {
+		return err // readers start during deploys; a purge reports the fault if it lasts
+	}
 	return d.r.archiveAt(ctx, d.s, headerResumed, saved.Seq, nil)
 }
 

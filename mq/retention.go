@@ -82,8 +82,9 @@ func (d *delivery) retain(ctx context.Context) {
 			d.r.applySettings(ctx, d.s)
 		}
 		if past.isDue(now) {
+			isHalfFull := int64(state.Bytes) > q.cfg.MaxBytes/2
 			old, ok := past.look(now, d.head.Load())
-			if !ok && len(past.past) > 2 && int64(state.Bytes) > q.cfg.MaxBytes/2 {
+			if !ok && len(past.past) > 2 && isHalfFull {
 				// Frequent restarts reset the memory, and must not let the stream fill up.
 				old.at = now.Add(-past.keep)
 				old.done, err = d.s.before(ctx, state, old.at.UnixNano())
@@ -92,7 +93,10 @@ func (d *delivery) retain(ctx context.Context) {
 			failedBefore, failed = failed, d.purgeParked(ctx)
 			if ok {
 				forgotten := q.cfg.clock.Now().Add(past.keep/10 - time.Since(old.at))
-				p := purge{d: d, until: min(old.done, d.head.Load()), forgotten: forgotten, span: span{era: d.s.era, first: max(state.FirstSeq, 1)}}
+				p := purge{
+					d: d, until: min(old.done, d.head.Load()), forgotten: forgotten, isUrgent: isHalfFull,
+					span: span{era: d.s.era, first: max(state.FirstSeq, 1)},
+				}
 				failed, noHistory = errors.Join(p.run(ctx), failed), p.noHistory
 				past.floor = max(past.floor, p.ready)
 				hasWarned = hasWarned || p.hasMessages && d.warnOfShortHistory(ctx)
@@ -110,11 +114,14 @@ func (d *delivery) retain(ctx context.Context) {
 // lastingFailure returns the error of the last purge, unless it is an outage and the purge before it
 // has succeeded. A server that restarts during a deploy causes such a single failure.
 func lastingFailure(previous, last error) error {
-	if previous == nil && isOutage(last) {
+	if previous == nil && isTemporary(last) {
 		return nil
 	}
 	return last
 }
+
+// isTemporary reports whether the restart of a server can have caused an error of a purge.
+func isTemporary(err error) bool { return isOutage(err) || isServerMissing(err) }
 
 // warnOfShortHistory logs a warning, and reports true, if the size limit of the history has dropped
 // messages that the restore of a daily backup would need.
@@ -145,6 +152,8 @@ type purge struct {
 	// forgotten is the time before which a sent message may be among those
 	// purged. It includes a margin for senders whose clocks are ahead.
 	forgotten time.Time
+	// isUrgent: the main stream is too full to wait for the history.
+	isUrgent bool
 
 	// The chunk that is being collected.
 	span    span
@@ -161,8 +170,8 @@ var errNotCopied = errors.New("the server has not copied an event to the events 
 
 func (p *purge) run(ctx context.Context) error {
 	d, s := p.d, p.d.s
-	if _, err := s.auxiliary(ctx, historySuffix, true); isRefused(err) {
-		p.noHistory = err // purge without history, rather than let the queue fill up
+	if _, err := s.auxiliary(ctx, historySuffix, true); p.omitsHistory(err) {
+		p.noHistory = err
 	} else if err != nil {
 		return err
 	}
@@ -213,6 +222,12 @@ func (p *purge) run(ctx context.Context) error {
 	return errors.Join(err, stopped)
 }
 
+// omitsHistory reports whether the purge continues without the history after this error, rather than
+// let the queue fill up. After a temporary error, the messages wait for the next purge if there is room.
+func (p *purge) omitsHistory(err error) bool {
+	return isRefused(err) && (p.isUrgent || !isTemporary(err))
+}
+
 // recordBytes is the most that the history needs for a record besides its subject and data.
 const recordBytes = 64
 
@@ -240,7 +255,7 @@ func (p *purge) flush(ctx context.Context) error {
 		return err
 	})
 	if err == nil && p.noHistory == nil {
-		if err = s.archive(ctx, headerSpan, p.span, p.records); isRefused(err) {
+		if err = s.archive(ctx, headerSpan, p.span, p.records); p.omitsHistory(err) {
 			p.noHistory, err = err, nil
 		}
 	}
