@@ -28,6 +28,7 @@ func TestInProcessWritesCross(t *testing.T) {
 		client, err := readingAhead{&s}.InProcessConn()
 		require.NoError(t, err)
 		defer client.Close()
+		require.NoError(t, client.SetDeadline(time.Now().Add(time.Minute))) // it fails once the server has closed the pipe
 		output := strings.Repeat("-ERR 'Maximum Control Line Exceeded'\r\n", readAheadKept/10)
 		go func() {
 			_, err := io.WriteString(s.end, output)
@@ -35,7 +36,6 @@ func TestInProcessWritesCross(t *testing.T) {
 				s.end.Close()
 			}
 		}()
-		require.NoError(t, client.SetDeadline(time.Now().Add(time.Minute)))
 		_, err = io.WriteString(client, "PING\r\n")
 		require.ErrorIs(t, err, io.ErrClosedPipe)
 		got, err := io.ReadAll(client)
