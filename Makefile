@@ -141,7 +141,7 @@ web: bin/reuse node-modules ## npm packages: type checks, client tests, and each
 	@cd web && $(CHECK) node build.mjs --check
 	@$(BROWSER_TESTS) | (cd web && xargs -n 1 -P 2 $(CHECK) node --test --test-reporter=spec)
 
-# The other tests of these packages take 20 minutes under the race detector, so `make race` runs them.
+# Under the race detector, the other tests of these packages are too slow for the landing check. `make race` runs them.
 .PHONY: race-core
 race-core: bin/reuse ## quick tests of the root package, orm, gate and mq under the race detector
 	@$(TEST_MANY) -short -race $(TESTFLAGS) . ./internal/tests/clustertest ./internal/overload ./internal/core/... ./mq ./gate ./orm ./orm/internal/codec
