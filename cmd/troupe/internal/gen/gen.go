@@ -251,29 +251,9 @@ func lockFile(u *unit, now *lock.File, o Options, warnings io.Writer) (output, e
 	if err != nil {
 		return f, err
 	}
-	earlier, err := now.EarlierBytes()
-	if err != nil {
-		return f, err
-	}
-	withoutLists, err := now.BytesWithoutLists()
-	if err != nil {
-		return f, err
-	}
-	lacksOnlyProtobuf, err := now.AddsOnlyProtobuf(existing)
-	if err != nil {
-		return f, err
-	}
 	f.content, err = now.Bytes()
 	switch {
 	case err != nil, bytes.Equal(existing, f.content):
-	case o.Check && bytes.Equal(existing, withoutLists):
-		f.content = withoutLists
-	case o.Check && bytes.Equal(existing, earlier):
-		fmt.Fprintf(warnings, "%s: warning: tickets, room results and levels are not recorded yet. Run:\n\t%s\n", f.name, o.command())
-		f.content = earlier
-	case o.Check && lacksOnlyProtobuf:
-		fmt.Fprintf(warnings, "%s: warning: the field numbers of protobuf messages are not recorded yet. Run:\n\t%s\n", f.name, o.command())
-		f.content = existing
 	case u.hasHistory:
 		if u.isShallow {
 			fmt.Fprintf(warnings, "%s: warning: a shallow clone cannot show whether a new number belonged to a reverted feature. Run:\n\tgit fetch --unshallow\n", f.name)

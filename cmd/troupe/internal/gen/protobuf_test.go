@@ -46,7 +46,6 @@ func TestLockOfMessages(t *testing.T) {
 	documents, events, _ := strings.Cut(w.read("troupe.lock.json"), `"events"`)
 	released := regexp.MustCompile(`(?s),\n {10}"messages".*?\n {10}}`).ReplaceAllString(events, "")
 	w.write("troupe.lock.json", documents+`"events"`+released)
-	requireTexts(t, w.mustGen("-check", "."), "not recorded yet")
 	w.write("more.go", "package game\n//troupe:message\ntype More struct{ N int64 }")
 	w.refused("troupe.lock.json is not up to date", "-check", ".")
 	w.write("more.go", "package game")

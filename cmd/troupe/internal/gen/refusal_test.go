@@ -166,11 +166,6 @@ type Table struct { room.Room[data.Board, data.Ticket, data.Prize] }
 func (t *Table) OnActivate(ctx context.Context) error { return t.Start(ctx, room.Rules[data.Ticket, data.Prize]{}) }`)
 	w.mustGen("./...")
 
-	earlier, _, _ := strings.Cut(w.read("lobby/troupe.lock.json"), ",\n  \"constants\"")
-	w.write("lobby/troupe.lock.json", earlier+"\n}\n")
-	if out := w.mustGen("-check", "./lobby"); !strings.Contains(out, "not recorded yet") {
-		t.Errorf("got %q for the lock file of an earlier release, want a warning", out)
-	}
 	w.edit("data/data.go", "Rating int", "Region string; Skill int `json:\"Rating\"`")
 	w.mustGen("./...")
 

@@ -201,39 +201,6 @@ func (f *File) Clone() (*File, error) {
 	return Parse(FileName, data)
 }
 
-// BytesWithoutLists returns the content that the releases without View.Lists write.
-func (f *File) BytesWithoutLists() ([]byte, error) {
-	earlier, err := f.Clone()
-	if err != nil {
-		return nil, err
-	}
-	for _, v := range earlier.Views {
-		v.Lists = nil
-	}
-	return earlier.Bytes()
-}
-
-// EarlierBytes returns the content that the releases without payloads and levels write.
-func (f *File) EarlierBytes() ([]byte, error) {
-	earlier, err := f.Clone()
-	if err != nil {
-		return nil, err
-	}
-	earlier.Payloads = nil
-	for _, k := range earlier.Kinds {
-		for _, m := range k.Methods {
-			m.Level = 0
-		}
-	}
-	for key, e := range earlier.Constants {
-		e.Stored = model.OutsidePayloads(e.Stored)
-		if len(e.Stored)+len(e.Sent) == 0 {
-			delete(earlier.Constants, key)
-		}
-	}
-	return earlier.BytesWithoutLists()
-}
-
 // Of returns the lock of p, whose methods have numbers. It remembers the
 // numbers that old had and p has not.
 func Of(p *model.Package, old *File) *File {
