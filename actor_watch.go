@@ -4,8 +4,6 @@ package troupe
 
 import (
 	"sync"
-
-	"github.com/troupe-go/troupe/internal/cluster/frame"
 )
 
 // Watch requests a call of OnTerminated when the actor ref ends, on any node. If that actor
@@ -37,13 +35,11 @@ func (a *Actor) Watch(ref Ref) error {
 }
 
 // watcher is an actor that watches another. If session is 0, ref names an actor of this node.
-// Otherwise the watcher stands for all watchers on the node with that session, and far is zero
-// unless that node runs an older version; see clusterWatches.
+// Otherwise the watcher stands for all watchers on the node with that session; see clusterWatches.
 type watcher struct {
 	ref     Ref
-	far     frame.Ref
 	session uint64
-	request uint64 // see V4; 0 for a local watcher or an older node
+	request uint64 // see V4; 0 for a local watcher
 }
 
 // watchShard watches a shard of a standalone node. As in a cluster, a watch of a shard without an

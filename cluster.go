@@ -241,7 +241,7 @@ func (cl *cluster) startError(err error) error {
 	case refused == nil:
 		return fmt.Errorf("%w: %w", ErrNoQuorum, err)
 	case errors.Is(refused, transport.ErrVersion):
-		return fmt.Errorf("%w: %w", metaError(refused), err)
+		return fmt.Errorf("%w: %w; run the cluster's release of troupe on this node, or stop all nodes and upgrade them together", metaError(refused), err)
 	}
 	return fmt.Errorf("%w: %w (%w)", ErrNoQuorum, refused, err)
 }
@@ -253,7 +253,6 @@ func (cl *cluster) open(ctx context.Context) error {
 	if cfg.Voter {
 		roles = append(roles, roleVoter)
 	}
-	versions := cfg.versions.OrBuild()
 	var err error
 	cl.incarnation = newIncarnation()
 	tc := transport.Config{
@@ -263,7 +262,7 @@ func (cl *cluster) open(ctx context.Context) error {
 		},
 		Listen: cfg.Listen, Credentials: cfg.Credentials, Dev: cfg.Dev,
 		Services:      map[string][]string{"rpc": nil, "meta": nil, "raft": {roleVoter}},
-		Versions:      transport.Versions{Min: uint16(versions.Min), Max: uint16(versions.Max)},
+		Versions:      transport.Versions{Min: uint16(cfg.versions.Min), Max: uint16(cfg.versions.Max)},
 		MaxFrameBytes: 2*cl.node.cfg.MaxMessageBytes + 64<<10,
 		Logger:        cl.log,
 		OnCertExpiring: func(end time.Time) {

@@ -200,10 +200,6 @@ func (q *claimQueue) ClaimAhead(actor Ref) {
 	if _, owned := cl.ownerOf(k, actor.ID, actor.Name); owned {
 		return
 	}
-	// Mixed clusters: for nodes of 977a3622, which release the claim at once. Release 1.1 may delete this check.
-	if slices.ContainsFunc(cl.view.Load().members, func(m Member) bool { return !m.features.claimAhead }) {
-		return
-	}
 	cl.node.actorTopics.control(actor, topicControl{Op: topicTouch})
 }
 

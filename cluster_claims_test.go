@@ -64,22 +64,6 @@ func TestClaimAheadLeavesTheChoiceToPlaceBy(t *testing.T) {
 	})
 }
 
-func TestClaimAheadWaitsForTheUpgrade(t *testing.T) {
-	cfg := troupetest.Config{Nodes: 3, Voters: 1, Node: func(i int, c *troupe.Config) {
-		c.Cluster.HoldVersion = true
-		if i == 2 {
-			troupe.SetVersions(c.Cluster, 1, 1)
-		}
-	}}
-	clustertest.InCluster(t, cfg, func(t *testing.T, c *troupetest.Cluster, _ *clustertest.World) {
-		refs := clustertest.SomeRefs(10)
-		require.Empty(t, claimAhead(c.Node(0), refs))
-		c.Stop(2)
-		c.WaitMembers(2)
-		require.Len(t, claimAhead(c.Node(0), refs), len(refs))
-	})
-}
-
 // Some claims are granted before the node ends, and others are requested afterward.
 func TestClaimAheadOnANodeThatEnds(t *testing.T) {
 	for name, end := range map[string]func(*troupetest.Cluster, int){"stop": (*troupetest.Cluster).Stop, "crash": (*troupetest.Cluster).Crash} {

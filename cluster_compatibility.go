@@ -2,7 +2,7 @@
 
 // The numbers and flags that nodes of different versions agree on. None may change or be reused.
 //
-// A feature has three ways to coexist with older nodes:
+// A feature has three ways to coexist with nodes of the previous minor release:
 //
 //   - A new method number. An older node refuses the message with ErrUnknownMethod.
 //   - A new feature flag, if the sender must know in advance. An older node skips the flag.
@@ -17,7 +17,6 @@ import (
 	"encoding/binary"
 	"hash/fnv"
 
-	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
 	"github.com/troupe-go/troupe/internal/fields"
 )
 
@@ -56,11 +55,6 @@ func kindHash(name string) uint32 {
 	return max(h.Sum32(), 1)
 }
 
-// versionLater is the first protocol version with frame.ReplyLater.
-//
-// Mixed clusters: for nodes of 4f85915. Release 1.1 may delete the check of this version.
-const versionLater = 2
-
 // An announcement is a member's description of itself, in core.Info.Meta. It is encoded as the load
 // (varint), the incarnation (uvarint), and terms up to the end. A term is a key (4 bytes,
 // little-endian) and a value (uvarint):
@@ -90,32 +84,22 @@ func (t kindTerm) describe() string {
 	return "a stub with " + plural(int(t.shards), "shard")
 }
 
-// featureKey is the key of all feature flags. Versions without flags take it for an unknown kind.
+// featureKey is the key of all feature flags.
 const featureKey = 0
 
-// The feature flags. Only two have an argument.
+// The feature flags. The Raft logs of earlier releases also have the flags 2, 4, 6, 7 and 8, so a
+// new flag takes a number from 9 on.
 const (
-	featureHoldVersion   = 1
-	featureActorTopics   = 2
-	featureStepsLast     = 3 // one term per kind, with its kindHash
-	featureHistory       = 4
-	featureJobs          = 5 // with the digest of the document versions
-	featureClaimAhead    = 6
-	featureForwardsCalls = 7
-	featureFanOut        = 8
+	featureHoldVersion = 1
+	featureStepsLast   = 3 // one term per kind, with its kindHash
+	featureJobs        = 5 // with the digest of the document versions
 )
 
-// features are the capabilities and options of a member. The zero value describes the first release.
+// features are the capabilities and options of a member.
 type features struct {
 	holdVersion bool     // ClusterConfig.HoldVersion is set
-	actorTopics bool     // the member has the handlers of actor topics
 	stepsLast   []uint32 // the hashes of its kinds with StepsLast
-	history     bool     // it can commit history entries in a transaction
-	claimAhead  bool     // it keeps the claim after a one-way topicTouch
 	jobs        jobsFeature
-
-	forwardsCalls bool // it knows the frames of cluster_forward.go
-	fanOut        bool // it knows the frame of topic_fanout.go
 }
 
 // jobsFeature is the argument of txn.Reserver.Announce. It is zero on a node without jobs.
@@ -127,33 +111,17 @@ type jobsFeature struct {
 func (a announcement) encode() []byte {
 	b := binary.AppendVarint(nil, a.load)
 	b = binary.AppendUvarint(b, a.incarnation)
-	// Mixed clusters: the position is for nodes of 47e34258. Release 1.1 may append this flag like the others.
-	if a.features.history { // a released version recognizes this flag only as the first term
-		b = appendFeature(b, featureHistory, 0)
-	}
 	for _, k := range a.kinds {
 		b = appendTerm(b, k.hash, k.shards)
 	}
 	if a.features.holdVersion {
 		b = appendFeature(b, featureHoldVersion, 0)
 	}
-	if a.features.actorTopics {
-		b = appendFeature(b, featureActorTopics, 0)
-	}
 	for _, hash := range a.features.stepsLast {
 		b = appendFeature(b, featureStepsLast, hash)
 	}
 	if a.features.jobs.announced {
 		b = appendFeature(b, featureJobs, a.features.jobs.documentVersions)
-	}
-	if a.features.claimAhead {
-		b = appendFeature(b, featureClaimAhead, 0)
-	}
-	if a.features.forwardsCalls {
-		b = appendFeature(b, featureForwardsCalls, 0)
-	}
-	if a.features.fanOut {
-		b = appendFeature(b, featureFanOut, 0)
 	}
 	return b
 }
@@ -192,16 +160,6 @@ func (f *features) add(value uint64) {
 	switch {
 	case value == featureHoldVersion:
 		f.holdVersion = true
-	case value == featureActorTopics:
-		f.actorTopics = true
-	case value == featureHistory:
-		f.history = true
-	case value == featureClaimAhead:
-		f.claimAhead = true
-	case value == featureForwardsCalls:
-		f.forwardsCalls = true
-	case value == featureFanOut:
-		f.fanOut = true
 	case flag == featureStepsLast:
 		f.stepsLast = append(f.stepsLast, argument)
 	case flag == featureJobs:
@@ -214,13 +172,6 @@ func (cl *cluster) announcement() announcement {
 	a := announcement{load: cl.load(), incarnation: cl.incarnation, features: features{
 		holdVersion: cl.cfg.HoldVersion,
 		jobs:        cl.reserved.jobs,
-		// Tests of upgrades turn these off, so that the node acts as an older one.
-		claimAhead:  cl.cfg.versions.OrBuild().Max != core.FormatOldest,
-		actorTopics: cl.cfg.versions.OrBuild().Max != core.FormatOldest,
-		history:     !cl.cfg.noHistoryTerm,
-
-		forwardsCalls: !cl.cfg.noLoadFrames,
-		fanOut:        !cl.cfg.noLoadFrames,
 	}}
 	for _, k := range cl.node.sortedKinds() {
 		if k.clustered {

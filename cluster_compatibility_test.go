@@ -3,14 +3,14 @@
 package troupe
 
 import (
-	"bytes"
 	"context"
 	"encoding/hex"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/troupe-go/troupe/internal/fields"
+	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
+	"github.com/troupe-go/troupe/transport"
 )
 
 func TestReservedMethodNumbers(t *testing.T) {
@@ -37,83 +37,19 @@ const (
 	playerKindHash = 0x2c99c300
 )
 
-// recordedAnnouncements has what cluster.info of each release returned for the node of announceSample,
-// without options and with all options of that release. Never change the bytes of a release.
+// recordedAnnouncements has the bytes that a stored Raft log has for the node of announceSample, without
+// options and with all options. Never change them.
 var recordedAnnouncements = map[string]struct {
 	hex      string
 	features features
 }{
-	"4f85915": {
-		"d80480808080802040ffdc90c80100c3992c00",
-		features{},
-	},
-	"b20e2b3": {
-		"d80480808080802040ffdc90c80100c3992c00",
-		features{},
-	},
-	"595afab": {
-		"d80480808080802040ffdc90c80100c3992c000000000002",
-		features{actorTopics: true},
-	},
-	"595afab with options": {
-		"d80480808080802040ffdc90c80100c3992c0000000000010000000002",
-		features{actorTopics: true, holdVersion: true},
-	},
-	"47e34258": {
-		"d804808080808020000000000440ffdc90c80100c3992c000000000002",
-		features{actorTopics: true, history: true},
-	},
-	"47e34258 with options": {
-		"d804808080808020000000000440ffdc90c80100c3992c0000000000010000000002000000008380fde78d12",
-		features{actorTopics: true, history: true, holdVersion: true, stepsLast: []uint32{guildKindHash}},
-	},
-	"977a3622": {
-		"d804808080808020000000000440ffdc90c80100c3992c000000000002",
-		features{actorTopics: true, history: true},
-	},
-	"977a3622 with options": {
-		"d804808080808020000000000440ffdc90c80100c3992c0000000000010000000002000000008380fde78d120000000085b0eae5ed1f",
-		features{actorTopics: true, history: true, holdVersion: true, stepsLast: []uint32{guildKindHash}, jobs: jobsFeature{true, 0xfedcba98}},
-	},
-	"3cb83bd7": {
-		"d804808080808020000000000440ffdc90c80100c3992c0000000000020000000006",
-		features{actorTopics: true, history: true, claimAhead: true},
-	},
-	"3cb83bd7 with options": {
-		"d804808080808020000000000440ffdc90c80100c3992c0000000000010000000002000000008380fde78d120000000085b0eae5ed1f0000000006",
-		features{actorTopics: true, history: true, claimAhead: true, holdVersion: true, stepsLast: []uint32{guildKindHash}, jobs: jobsFeature{true, 0xfedcba98}},
-	},
-	"af935beb": {
-		"d804808080808020000000000440ffdc90c80100c3992c0000000000020000000006",
-		features{actorTopics: true, history: true, claimAhead: true},
-	},
-	"af935beb with options": {
-		"d804808080808020000000000440ffdc90c80100c3992c0000000000010000000002000000008380fde78d120000000085b0eae5ed1f0000000006",
-		features{actorTopics: true, history: true, claimAhead: true, holdVersion: true, stepsLast: []uint32{guildKindHash}, jobs: jobsFeature{true, 0xfedcba98}},
-	},
-	"c1eded0f": {
-		"d804808080808020000000000440ffdc90c80100c3992c0000000000020000000006",
-		features{actorTopics: true, history: true, claimAhead: true},
-	},
-	"c1eded0f with options": {
-		"d804808080808020000000000440ffdc90c80100c3992c0000000000010000000002000000008380fde78d120000000085b0eae5ed1f0000000006",
-		features{actorTopics: true, history: true, claimAhead: true, holdVersion: true, stepsLast: []uint32{guildKindHash}, jobs: jobsFeature{true, 0xfedcba98}},
-	},
-	"3ea76194": {
-		"d804808080808020000000000440ffdc90c80100c3992c0000000000020000000006",
-		features{actorTopics: true, history: true, claimAhead: true},
-	},
-	"3ea76194 with options": {
-		"d804808080808020000000000440ffdc90c80100c3992c0000000000010000000002000000008380fde78d120000000085b0eae5ed1f0000000006",
-		features{actorTopics: true, history: true, claimAhead: true, holdVersion: true, stepsLast: []uint32{guildKindHash}, jobs: jobsFeature{true, 0xfedcba98}},
-	},
-	"current": {
+	"4c534c84": {
 		"d804808080808020000000000440ffdc90c80100c3992c000000000002000000000600000000070000000008",
-		features{actorTopics: true, history: true, claimAhead: true, forwardsCalls: true, fanOut: true},
+		features{},
 	},
-	"current with options": {
+	"4c534c84 with options": {
 		"d804808080808020000000000440ffdc90c80100c3992c0000000000010000000002000000008380fde78d120000000085b0eae5ed1f000000000600000000070000000008",
-		features{actorTopics: true, history: true, claimAhead: true, forwardsCalls: true, fanOut: true, holdVersion: true, stepsLast: []uint32{guildKindHash}, jobs: jobsFeature{true, 0xfedcba98}},
+		features{holdVersion: true, stepsLast: []uint32{guildKindHash}, jobs: jobsFeature{true, 0xfedcba98}},
 	},
 }
 
@@ -151,42 +87,18 @@ func TestAnnouncementsOfReleases(t *testing.T) {
 		require.NoError(t, err)
 		want := sampleAnnouncement(recorded.features)
 		require.Equal(t, want, parseAnnouncement(data), name)
-		require.Equal(t, data, want.encode(), name)
 	}
 }
 
-// parseAsReleased joins the parsers of the releases. Each release has kept those of the earlier ones.
-// It must not share code or constants with parseAnnouncement.
-func parseAsReleased(b []byte) (a announcement) {
-	r := fields.Reader{Rest: b}
-	a.load, a.incarnation = r.Varint(), r.Uvarint()
-	a.features.history = bytes.HasPrefix(r.Rest, []byte("\x00\x00\x00\x00\x04")) // 47e34258
-	for len(r.Rest) > 0 && !r.Bad {
-		hash, value := r.Uint32(), r.Uvarint()
-		switch {
-		case hash != 0 && !r.Bad: // 4f85915, b20e2b3
-			a.kinds = append(a.kinds, kindTerm{hash, value})
-		case hash == 0 && value == 1: // 595afab
-			a.features.holdVersion = true
-		case hash == 0 && value == 2: // 595afab
-			a.features.actorTopics = true
-		case hash == 0 && byte(value) == 3: // 47e34258
-			a.features.stepsLast = append(a.features.stepsLast, uint32(value>>8))
-		case hash == 0 && byte(value) == 5: // 977a3622
-			a.features.jobs = jobsFeature{true, uint32(value >> 8)}
-		case hash == 0 && value == 6: // 3cb83bd7
-			a.features.claimAhead = true
-		}
+func TestAnnouncementDescribesTheNode(t *testing.T) {
+	for name, withOptions := range map[string]bool{"4c534c84": false, "4c534c84 with options": true} {
+		want := sampleAnnouncement(recordedAnnouncements[name].features)
+		require.Equal(t, want, parseAnnouncement(announceSample(t, withOptions)), name)
 	}
-	return a
 }
 
-func TestReleasesReadTheCurrentAnnouncement(t *testing.T) {
-	for suffix, withOptions := range map[string]bool{"": false, " with options": true} {
-		data := announceSample(t, withOptions)
-		require.Equal(t, recordedAnnouncements["current"+suffix].hex, hex.EncodeToString(data))
-		require.Equal(t, sampleAnnouncement(recordedAnnouncements["3ea76194"+suffix].features), parseAsReleased(data))
-	}
+func TestLogAndTransportHaveOneVersion(t *testing.T) {
+	require.EqualValues(t, core.FormatCurrent, transport.BuildVersions().Max)
 }
 
 func TestAnnouncementSkipsUnknownFlags(t *testing.T) {
@@ -198,7 +110,7 @@ func TestAnnouncementSkipsUnknownFlags(t *testing.T) {
 }
 
 func TestAnnouncementIgnoresATruncatedTerm(t *testing.T) {
-	want := sampleAnnouncement(features{history: true})
+	want := sampleAnnouncement(features{holdVersion: true})
 	term := appendTerm(nil, guildKindHash, 1000)
 	for n := range term {
 		require.Equal(t, want, parseAnnouncement(append(want.encode(), term[:n]...)))
@@ -207,7 +119,7 @@ func TestAnnouncementIgnoresATruncatedTerm(t *testing.T) {
 
 func FuzzAnnouncement(f *testing.F) {
 	f.Add([]byte{})
-	f.Add(sampleAnnouncement(recordedAnnouncements["current with options"].features).encode())
+	f.Add(sampleAnnouncement(recordedAnnouncements["4c534c84 with options"].features).encode())
 	f.Fuzz(func(t *testing.T, data []byte) {
 		a := parseAnnouncement(data)
 		require.Equal(t, a, parseAnnouncement(a.encode()))

@@ -10,9 +10,6 @@
 //
 //   - D12: An asynchronous call is never sent again, because later messages would overtake it. If it
 //     cannot be delivered, it fails.
-//
-// Mixed clusters: nodes of 3ea76194 and earlier return such calls, which are then sent again. Release 1.1
-// may delete the checks of features.forwardsCalls.
 
 package troupe
 
@@ -54,9 +51,9 @@ func (cl *cluster) callerSession(m *meta) uint64 {
 	return cl.view.Load().session[m.asyncReplier().link.Peer().NodeID] // it had only just joined
 }
 
-// mayForward reports whether the call from another node with meta m is to be forwarded over link.
-func (cl *cluster) mayForward(m *meta, link *peerLink) bool {
-	return m.asyncReplier() != nil && link.features.forwardsCalls && cl.callerSession(m) != 0
+// mayForward reports whether the call from another node with meta m is to be forwarded.
+func (cl *cluster) mayForward(m *meta) bool {
+	return m.asyncReplier() != nil && cl.callerSession(m) != 0
 }
 
 // forwardedTo tells the caller's node that its call was forwarded to a session.

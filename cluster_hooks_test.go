@@ -271,7 +271,14 @@ type builds struct {
 	hold    [4]bool          // HoldVersion
 }
 
-func setBuild(cc *troupe.ClusterConfig, v uint32) { troupe.SetVersions(cc, max(v-1, 1), v) }
+// setBuild makes a node act as build v. Build 0 is this code.
+func setBuild(cc *troupe.ClusterConfig, v uint32) {
+	if v == 0 {
+		troupe.SetVersions(cc, 0, 0)
+		return
+	}
+	troupe.SetVersions(cc, max(v-1, 1), v)
+}
 
 // inUpgrade runs a test with three voters and one more node, all of build 1.
 func inUpgrade(t *testing.T, test func(t *testing.T, c *troupetest.Cluster, w *clustertest.World, b *builds)) {
@@ -338,6 +345,35 @@ func TestClusterRollingUpgrade(t *testing.T) {
 		require.ErrorContains(t, err, "has 2, this version reads 1 to 1")
 		c.Restart(2)
 		b.requireCalls(t, c, 2)
+	})
+}
+
+// A release without a version in common with the cluster needs a full stop. It then continues the cluster's log.
+func TestClusterUpgradeWithAFullStop(t *testing.T) {
+	const released, current = 2, 0 // the builds of 4c534c84 and of this code
+	inUpgrade(t, func(t *testing.T, c *troupetest.Cluster, _ *clustertest.World, b *builds) {
+		restartAll := func(build uint32) {
+			b.newest = [4]uint32{build, build, build, build}
+			c.RestartAll()
+			c.WaitMembers(4)
+			time.Sleep(5 * time.Second)
+		}
+		restartAll(released)
+		requireActive(t, c, 2)
+		c.Stop(2)
+		for _, name := range []string{"n2", "newcomer"} {
+			err := b.start(c, 2, name, current)
+			require.ErrorIs(t, err, troupe.ErrVersion)
+			require.ErrorContains(t, err, "stop all nodes and upgrade them together")
+		}
+		c.Restart(2)
+
+		restartAll(current)
+		requireActive(t, c, uint32(transport.BuildVersions().Max))
+		b.requireCalls(t, c, 2)
+		err := b.start(c, 3, "late", released)
+		require.ErrorIs(t, err, troupe.ErrVersion)
+		require.ErrorContains(t, err, "these releases of troupe cannot run in one cluster")
 	})
 }
 
@@ -725,13 +761,9 @@ func TestClusterWayRoundIsLater(t *testing.T) {
 }
 
 // TestClusterLater: a late node lets calls from outside of actors come back later. Calls of
-// handlers, and those of nodes that do not know the word, are served at once (OL1).
+// handlers are served at once (OL1).
 func TestClusterLater(t *testing.T) {
-	cfg := troupetest.Config{Kinds: clustertest.RemoteKinds, Node: func(i int, cfg *troupe.Config) {
-		if i == 2 {
-			troupe.SetVersions(cfg.Cluster, 1, 1)
-		}
-	}}
+	cfg := troupetest.Config{Kinds: clustertest.RemoteKinds}
 	clustertest.InCluster(t, cfg, func(t *testing.T, c *troupetest.Cluster, w *clustertest.World) {
 		there, here := troupe.ID("spread", 11), troupe.ID("spread", 10)
 		call := func(node int, ref troupe.Ref, within time.Duration, ids ...int64) (time.Duration, error) {
@@ -748,11 +780,7 @@ func TestClusterLater(t *testing.T) {
 		late := func() { troupe.SetLate(c.Node(1)) }
 
 		late()
-		took, err := call(2, there, time.Second)
-		require.NoError(t, err)
-		require.Less(t, took, 20*time.Millisecond, "version 1")
-		late()
-		took, err = call(0, here, time.Second, 11)
+		took, err := call(0, here, time.Second, 11)
 		require.NoError(t, err)
 		require.Less(t, took, 20*time.Millisecond, "the call of a handler")
 		require.Zero(t, troupe.LinesThere(c.Node(0)))

@@ -81,8 +81,7 @@ type view struct {
 	hosts   map[string][]Host // by kind, without draining nodes
 	session map[string]uint64 // by node name
 
-	noActorTopics []*Member // members of older versions
-	stepsLast     []uint32  // hashes of the kinds that any member has with StepsLast
+	stepsLast []uint32 // hashes of the kinds that any member has with StepsLast
 }
 
 // Members returns the nodes of the cluster, ordered by name. A standalone node has no members.
@@ -309,10 +308,6 @@ func newView(sessions []*core.Session) *view {
 				v.stepsLast = append(v.stepsLast, hash)
 			}
 		}
-		// Mixed clusters: for nodes of b20e2b3 and earlier. Release 1.1 may delete noActorTopics.
-		if !m.features.actorTopics {
-			v.noActorTopics = append(v.noActorTopics, m)
-		}
 		if m.Draining {
 			continue
 		}
@@ -326,8 +321,7 @@ func newView(sessions []*core.Session) *view {
 // peerLink is the connection to the node that holds a session.
 type peerLink struct {
 	transport.Link
-	session  uint64
-	features features // of the session when the link was made; only for those that never change
+	session uint64
 	// down reports that the connection is broken or not yet established. Messages to the peer's
 	// actors then wait in their cells on this node; see waitForOwner.
 	down atomic.Bool
@@ -418,7 +412,7 @@ func (cl *cluster) link(session uint64) (*peerLink, error) {
 	if _, closing := cl.closing[l]; closing {
 		return nil, ErrUnreachable
 	}
-	made := &peerLink{Link: l, session: session, features: announced.features}
+	made := &peerLink{Link: l, session: session}
 	if _, up := cl.up[l]; !up {
 		made.down.Store(true)
 	}

@@ -226,7 +226,7 @@ const syncTimeout = 3 * time.Second
 
 // sync waits until the node at the end of link has applied the log up to index, and until the
 // messages that the two nodes sent each other before have arrived. The request is a flush
-// without a kind. Older versions refuse it at once, which leaves the round trip.
+// without a kind.
 func (cl *cluster) sync(ctx context.Context, link *peerLink, index uint64, timeout time.Duration) error {
 	n := cl.node
 	call := n.beginCall(nil, n.now()+int64(timeout), nil)
@@ -244,8 +244,6 @@ func (cl *cluster) sync(ctx context.Context, link *peerLink, index uint64, timeo
 	r, err := n.outcome(call)
 	if err == nil {
 		n.release(flushMethod, r)
-	} else if errors.Is(err, ErrUnknownKind) {
-		return nil
 	}
 	return err
 }
@@ -263,7 +261,7 @@ func (cl *cluster) onSync(from transport.Link, call, index uint64) {
 }
 
 // forwardGrace is the time for what sync does not cover: a send that had chosen its route
-// already, and the large messages of older versions, which the reply overtakes.
+// already.
 const forwardGrace = 200 * time.Millisecond
 
 // finishForwarding keeps a node that has handed everything over in the cluster until no message
@@ -406,8 +404,8 @@ func (n *Node) AwaitHandled(ctx context.Context, ref Ref) error {
 			return nil
 		case errors.Is(err, ErrNoHost), errors.Is(err, ErrActivation), errors.Is(err, ErrUnknownKind):
 			return nil // the earlier messages were refused too
-		case errors.Is(err, ErrUnknownMethod), errors.Is(err, ErrAccess):
-			return nil // from an older version, which has at least received them
+		case errors.Is(err, ErrAccess):
+			return nil // the owner has at least received them
 		case ctx.Err() != nil, n.admit(true) != nil, !n.cluster.sleep(flushPause):
 			return err
 		}

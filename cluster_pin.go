@@ -8,7 +8,6 @@ package troupe
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"sync"
 )
@@ -35,9 +34,6 @@ func (cl *cluster) pinBeforeMove(c *cell, v *view, node string) error {
 	link, err := cl.link(v.session[node])
 	if err == nil {
 		err = cl.ask(cl.ctx, envelopeOf(pinMethod, struct{}{}), link, k.newCell(ref.ID, ref.Name), 0, 0, syncTimeout)
-	}
-	if errors.Is(err, ErrUnknownMethod) {
-		return fmt.Errorf("%w: %q is placed by hash, and the version of node %q would move %v back; upgrade that node first", ErrBadArguments, k.name, node, ref)
 	}
 	return err
 }

@@ -15,8 +15,7 @@
 // If two nodes can dial others but neither accepts connections, they keep serving the other nodes.
 // They report Health.NoRouteTo, and a non-voter is then not ready.
 //
-// A false report does no harm, because the member tests its connections itself. Older versions
-// neither write nor read reports.
+// A false report does no harm, because the member tests its connections itself.
 
 package troupe
 

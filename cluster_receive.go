@@ -253,9 +253,6 @@ func (cl *cluster) shedCall(from transport.Link, msg *frame.Message) (slot *over
 	if !limiter.Active() || msg.Method == flushNumber || msg.From.Kind != 0 || len(msg.Chain) > 0 {
 		return nil, false
 	}
-	if !cl.understandsLater(from) {
-		return nil, false
-	}
 	if k := cl.byHash[msg.Kind]; k == nil {
 		return nil, false
 	} else if m, ok := k.method(msg.Method); !ok || m.Info().Access == AccessSystem {
@@ -266,12 +263,6 @@ func (cl *cluster) shedCall(from transport.Link, msg *frame.Message) (slot *over
 		return limiter, false
 	}
 	return nil, replyLater(from, msg.Call, after) == nil
-}
-
-func (cl *cluster) understandsLater(peer transport.Link) bool {
-	v := cl.view.Load()
-	m := v.bySess[v.session[peer.Peer().NodeID]]
-	return m != nil && m.Version >= versionLater
 }
 
 // replyLater asks the caller's node to repeat a call after a pause.

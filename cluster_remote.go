@@ -188,7 +188,7 @@ func (c *cell) pass(e *envelope, link *peerLink, epoch uint64, from Ref, fromEpo
 		}
 		cl.spawn(func() { waiter.reply(flushMethod, nil, cl.flush(link, c, epoch, hops, flushTimeout)) })
 		return nil
-	case m.remote != nil && !cl.mayForward(m, link):
+	case m.remote != nil && !cl.mayForward(m):
 		// The caller looks up the owner again.
 		m.remote.moved(e.m)
 		e.m.drop(*e)
@@ -283,7 +283,7 @@ func (cl *cluster) send(link *peerLink, c *cell, e *envelope, class sendqueue.Cl
 		}
 		if waiting = meta.call; waiting != nil {
 			m.Call, m.Budget, m.Chain = waiting.Number(), cl.budgetUntil(waiting.Deadline()), chainOf(meta.chain)
-			m.Async = waiting.isAsync.Load() && c.kind.clustered && link.features.forwardsCalls
+			m.Async = waiting.isAsync.Load() && c.kind.clustered
 		} else if forwarded = meta.asyncReplier(); forwarded != nil {
 			m.Call, m.Budget, m.Async = forwarded.call, cl.budgetUntil(meta.deadline), true
 			m.FromSession = cl.callerSession(meta)

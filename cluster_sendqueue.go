@@ -209,7 +209,7 @@ func (c *cell) postponeCall(e *envelope) bool {
 	}
 	cl, r := c.kind.node.cluster, e.meta.remote.(*remoteReply)
 	isAsync := !e.meta.from.IsZero() && e.meta.chain == nil
-	if isAsync || !cl.understandsLater(r.link) {
+	if isAsync {
 		cl.node.repeats.Warn(cl.log, "troupe: send queue full, call refused", "from", r.link.Peer().NodeID, "actor", c.ref(), "remedy", replyRemedy)
 		e.refused(errRepliesBehind)
 		return true

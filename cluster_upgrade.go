@@ -23,19 +23,15 @@ func (n *Node) ActiveVersion() uint32 {
 }
 
 // HoldUpgrade keeps the cluster at its ActiveVersion until ConfirmUpgrade, so that upgraded nodes
-// can be rolled back. Call it on a voter, before the upgrade. If the voters run a version without
-// HoldUpgrade, call it on any upgraded node. The hold is in the cluster's log, and survives restarts.
+// can be rolled back. Call it on a voter, before the upgrade.
+// The hold is in the cluster's log, and survives restarts.
 // HoldUpgrade blocks until the hold is committed or ctx ends.
 func (n *Node) HoldUpgrade(ctx context.Context) error {
-	cl, err := n.runningMember()
+	cl, err := n.runningVoter()
 	if err != nil {
 		return fmt.Errorf("hold upgrade: %w", err)
 	}
-	err = cl.session.Load().HoldFormat(ctx, true)
-	if err != nil && !cl.cfg.Voter {
-		return fmt.Errorf("hold upgrade: %w: this node is not a voter: %w", ErrBadConfig, memberError(ctx, err))
-	}
-	if err != nil {
+	if err := cl.session.Load().HoldFormat(ctx, true); err != nil {
 		return fmt.Errorf("hold upgrade: %w", memberError(ctx, err))
 	}
 	return nil
@@ -49,15 +45,7 @@ func (n *Node) runningVoter() (*cluster, error) {
 	if n.cluster == nil || !n.cluster.cfg.Voter {
 		return nil, fmt.Errorf("%w: this node is not a voter", ErrBadConfig)
 	}
-	return n.runningMember()
-}
-
-// runningMember returns the cluster of a node that has joined it.
-func (n *Node) runningMember() (*cluster, error) {
 	cl := n.cluster
-	if cl == nil {
-		return nil, fmt.Errorf("%w: this node is standalone", ErrBadConfig)
-	}
 	if err := n.admit(false); err != nil {
 		return nil, err
 	}

@@ -27,9 +27,6 @@ import (
 //   - V4: A broken connection can lose either frame, so a node repeats its requests after a reconnect.
 //     Each request has a number, which its notification returns. The target's node keeps its recent
 //     notifications, so a repeated request gets the same one, even if the actor is active again.
-//
-// Mixed clusters: nodes of af935beb and older use no numbers, and treat a repeated request as a new one.
-// Release 1.1 may delete the cases for the number 0.
 
 // clusterWatches records the actors on other nodes that actors of this node watch.
 type clusterWatches struct {
@@ -107,7 +104,7 @@ func (t *clusterWatches) take(session uint64, target Ref, number uint64) []Ref {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	request := t.asked[session][target]
-	if number != 0 && number != request.number {
+	if number != request.number {
 		return nil
 	}
 	t.count -= len(request.watchers)
@@ -241,8 +238,7 @@ func (cl *cluster) askWatch(session uint64, target Ref, number uint64) {
 type watchFrame struct {
 	what     byte
 	to, from uint64 // sessions
-	// watcher is zero in a request, and has the request's number as its ID in a notification. An
-	// older version may name a watcher instead, which it expects back.
+	// watcher is zero in a request, and has the request's number as its ID in a notification.
 	watcher frame.Ref
 	target  frame.Ref
 	rest    []byte // the number of a request, or the encoded cause of the end; points into the frame
@@ -275,17 +271,14 @@ func parseWatch(b []byte, f *watchFrame) error {
 
 // sendEnded notifies a watcher on another node that ref has ended.
 func (cl *cluster) sendEnded(w watcher, ref Ref, cause error) {
-	f := watchFrame{what: watchEnded, to: w.session, watcher: w.far, target: frameRefOf(ref)}
+	f := watchFrame{what: watchEnded, to: w.session, watcher: frame.Ref{ID: int64(w.request)}, target: frameRefOf(ref)}
 	if cause != nil {
 		f.what, f.rest = watchFailed, appendError(nil, cause)
 	}
 	if cl.node.aborted.Load() {
 		return
 	}
-	if w.request != 0 {
-		f.watcher.ID = int64(w.request)
-		cl.watches.sent.add(w.request, f, cl.node.now())
-	}
+	cl.watches.sent.add(w.request, f, cl.node.now())
 	cl.postWatch(f)
 }
 
@@ -331,7 +324,7 @@ func (cl *cluster) onWatch(peer transport.Peer, b []byte) error {
 	if f.what != watchAsk {
 		return cl.onEnded(peer, k, ref, &f)
 	}
-	w := watcher{far: f.watcher, session: f.from}
+	w := watcher{session: f.from}
 	if s, ok := cl.meta.SessionByEpoch(f.from); ok && s.Node != peer.NodeID {
 		return fmt.Errorf("%w: node %q may not send for node lease %d", ErrAccess, peer.NodeID, f.from)
 	}

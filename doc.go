@@ -88,7 +88,7 @@
 //   - Generated code: [Handle], [HandleOf], [Invoke], [InvokeAsync], [Post], [Broadcast],
 //     [PostDurable], [WithdrawDurable], [StepOf], [RunIfStored], [Method], [MethodInfo], [AnyMethod], [Dispatcher].
 //   - Tests and operations tools: [Node.Inspect], [Inspector], [Lookout],
-//     [ActorInfo], [Argument], [Busy], [Depth], [Document], [Fault], [Message], [Running], [Text].
+//     [ActorInfo], [Argument], [Busy], [Document], [Fault], [Message], [Running], [Text].
 //   - Durable messages in packages mq and orm: [Postbox], [WithPostbox], [Carrier], [Letter],
 //     [Arrival], [Taken], [Mark], [DeliverLetters], [Hopeless].
 //   - Package gate and other entry points: [Node.CallEncoded], [Node.CallEncodedHere],

@@ -80,7 +80,7 @@ type Letter struct {
 	// Trace is the result of TraceContext.Traceparent. It is empty unless the sender was traced.
 	Trace string
 	// Proto has the field numbers and binary forms of an event's protobuf messages. Without it, consumers read
-	// them by their names. Mixed clusters: older nodes do not forward it.
+	// them by their names.
 	// The outer tag keeps it out of generated code, which must not change for a game that sends an outbox.
 	Proto struct {
 		Forms string `troupe:",secret"`
@@ -336,8 +336,7 @@ var takeMethod = &Method[takeArgs, Taken]{
 	Invoke: takeIn,
 }
 
-// takePartitionMethod is takeMethod for the messages of a partition. Older versions refuse its number.
-// They would take the offsets for those of the main stream, and then skip its messages.
+// takePartitionMethod is takeMethod for the messages of a partition.
 var takePartitionMethod = &Method[takeArgs, Taken]{
 	Name: "durable", Number: takePartitionNumber,
 	Invoke: takeIn,

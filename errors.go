@@ -373,7 +373,7 @@ func errorFromCode(code Code, user int32, text string) error {
 	return &UserError{Code: user, Text: text}
 }
 
-// These values mark an encoded error for which txn.RolledBack holds. Older nodes ignore them.
+// These values mark an encoded error for which txn.RolledBack holds.
 const (
 	codeRolledBack Code  = 37 // replaces CodeUser if there is no user code
 	userRolledBack int32 = 1  // the user code beside the code of a sentinel

@@ -82,39 +82,6 @@ func Leftovers(n *Node) map[string]int {
 	return left
 }
 
-// ForgetProbes makes a node that has not started refuse the probes of transactions, as older versions do.
-func ForgetProbes(n *Node) {
-	for _, k := range n.kinds {
-		delete(k.byNumber, txProbeMethod.Number)
-	}
-}
-
-// ForgetParticipants makes a node drop the earlier participants of a transaction, as they are lost on
-// the way from a version without history. Call it after Register.
-func ForgetParticipants(n *Node) {
-	older := &Method[txRequest, txResult]{
-		MethodInfo: txMethod.MethodInfo, Invoke: txMethod.Invoke,
-		AppendArgs: appendTxRequest, AppendReply: appendTxResult, ParseReply: parseTxResult,
-		ParseArgs: func(b []byte, request *txRequest) error {
-			err := parseTxRequest(b, request)
-			request.Done = nil
-			return err
-		},
-	}
-	for _, k := range n.kinds {
-		k.byNumber[older.Number] = older.untyped()
-	}
-}
-
-// OtherParticipants returns the actors that history would name for the running step of an actor.
-func OtherParticipants(a ActorHolder) []string { return (*causes)(a.actorBase().cell).Cause().With }
-
-// ForgetHistory makes a node announce itself as versions without history do.
-func ForgetHistory(cfg *ClusterConfig) { cfg.noHistoryTerm = true }
-
-// ForgetLoadFrames makes a node announce neither forwarded calls nor the fan-out of actor topics.
-func ForgetLoadFrames(cfg *ClusterConfig) { cfg.noLoadFrames = true }
-
 // SetVersions makes a node speak other versions of the protocol than this build.
 func SetVersions(cfg *ClusterConfig, oldest, newest uint32) {
 	cfg.versions = core.Formats{Min: oldest, Max: newest}

@@ -8,7 +8,6 @@ import (
 	"context"
 	"reflect"
 	"runtime"
-	"slices"
 	"strings"
 	"time"
 
@@ -23,7 +22,7 @@ type doing struct {
 	describe func() cause.Cause
 }
 
-// causes is a cell as a cause.Source. Its methods run on the turn. Only Cause and OlderMembers may be
+// causes is a cell as a cause.Source. Its methods run on the turn. Only Cause may be
 // called unless cell.observed is set.
 type causes cell
 
@@ -70,14 +69,6 @@ func funcName(fn func(context.Context)) string {
 	name := runtime.FuncForPC(reflect.ValueOf(fn).Pointer()).Name()
 	_, name, _ = strings.Cut(name[strings.LastIndexByte(name, '/')+1:], ".")
 	return strings.TrimSuffix(name, "-fm")
-}
-
-// OlderMembers implements cause.Source.
-//
-// Mixed clusters: for nodes of 595afab and earlier, which have no history. From release 1.1 on it may return false.
-func (c *causes) OlderMembers() bool {
-	cl := c.kind.node.cluster
-	return cl != nil && slices.ContainsFunc(cl.view.Load().members, func(m Member) bool { return !m.features.history })
 }
 
 func (c *causes) observers(yield func(cause.Observer) bool) {

@@ -244,18 +244,6 @@ func (i Inspector) Documents(ctx context.Context, ref Ref, room int) ([]Document
 	return list, err
 }
 
-// DocumentFields returns the name and type of each field that ActorInfo.Documents lists for a kind.
-//
-// Used by the console and other operations tools; game logic does not need it.
-func (i Inspector) DocumentFields(kind string) (fields []reflect.StructField) {
-	if k := i.node.kindOf(kind); k != nil {
-		for _, h := range holdersOf(k, reflect.New(k.typ.Elem()).Elem()) {
-			fields = append(fields, reflect.StructField{Name: h.name, Type: h.value.Type()})
-		}
-	}
-	return fields
-}
-
 // holder is a field of an actor that has a document.
 type holder struct {
 	name   string

@@ -318,50 +318,6 @@ func (l *Lookout) unwatch(some []profiled) {
 	s.watch(all)
 }
 
-// Depth is the number of messages in an actor's mailbox.
-//
-// Used by the console and other operations tools; game logic does not need it.
-type Depth struct {
-	Ref    Ref `json:"ref"`
-	Queued int `json:"queued"`
-}
-
-// Deepest returns up to n actors of this node with the most queued messages. It scans all
-// mailboxes, which takes about 20 ms per 100,000.
-//
-// Used by the console and other operations tools; game logic does not need it.
-func (i Inspector) Deepest(n int) []Depth {
-	type deep struct {
-		c      *cell
-		queued int
-	}
-	var all []deep
-	least := 0
-	for _, k := range i.node.sortedKinds() {
-		k.registry.each(func(c *cell) {
-			if c.quiet() {
-				return
-			}
-			if queued := c.depth(); queued > least {
-				all = append(all, deep{c, queued})
-			}
-			if len(all) >= 2*n+64 {
-				slices.SortFunc(all, func(a, b deep) int { return cmp.Compare(b.queued, a.queued) })
-				all = all[:max(n, 0)]
-				if n > 0 {
-					least = all[n-1].queued
-				}
-			}
-		})
-	}
-	slices.SortFunc(all, func(a, b deep) int { return cmp.Compare(b.queued, a.queued) })
-	deepest := []Depth{}
-	for _, d := range all[:min(max(n, 0), len(all))] {
-		deepest = append(deepest, Depth{d.c.ref(), d.queued})
-	}
-	return deepest
-}
-
 // maxStacks limits the size of the goroutine dump that Stack searches.
 const maxStacks = 64 << 20
 

@@ -253,9 +253,7 @@ type ClusterConfig struct {
 	// The program should exit; the library does not do that itself.
 	OnFatal func(error)
 
-	versions      core.Formats // zero means those of this build; for tests of upgrades
-	noHistoryTerm bool         // for tests of upgrades
-	noLoadFrames  bool         // for tests of upgrades: no forwarded calls, and no fan-out
+	versions core.Formats // zero means those of this build; for tests of upgrades
 }
 
 // Server is a voter: the Config.Name of its node and the address others dial.

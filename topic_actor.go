@@ -43,7 +43,6 @@ const maxActorTopicBytes = 255
 //
 // Subscribe fails with ErrBadArguments for a bad name, owner or fn, with ErrUnknownKind, with
 // ErrEncoding if M is not serializable, and with ErrAccess if this node may not call the owner.
-// It fails with ErrVersion while a node without actor topics hosts the kind of either actor.
 func (t ActorTopic[M]) Subscribe(subscriber ActorHolder, owner Ref, fn func(ctx context.Context, message M)) (unsubscribe func(), err error) {
 	c, codec, err := t.prepare(subscriber)
 	if err == nil && fn == nil {

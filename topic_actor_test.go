@@ -5,7 +5,6 @@ package troupe_test
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"strings"
 	"testing"
@@ -394,24 +393,6 @@ func TestActorTopicRoles(t *testing.T) {
 		w.call(room, "Tick")
 		require.Equal(t, []int64{1}, w.received(desk, room))
 		require.ErrorIs(t, w.Node(2).Call(bg, w.spawn(2), "Listen", nil, room), troupe.ErrAccess)
-	})
-}
-
-func TestActorTopicOlderNode(t *testing.T) {
-	old := true
-	inTopicWorld(t, troupetest.Config{Node: func(i int, c *troupe.Config) {
-		if c.Cluster.HoldVersion = true; i == 2 && old {
-			troupe.SetVersions(c.Cluster, 1, 1)
-		}
-	}}, func(t *testing.T, w topicWorld) {
-		err := w.Node(0).Call(bg, userRef(0), "Join", nil, roomRef(1))
-		require.ErrorIs(t, err, troupe.ErrVersion)
-		require.ErrorContains(t, err, fmt.Sprintf("node %q has no actor topics", w.Name(2)))
-		old = false
-		w.Stop(2)
-		w.Restart(2)
-		w.WaitMembers(3)
-		w.call(userRef(0), "Join", roomRef(1))
 	})
 }
 

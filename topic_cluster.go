@@ -19,18 +19,13 @@ import (
 )
 
 // checkActorTopics returns why an actor on this node cannot subscribe to an owner, or nil.
-func (cl *cluster) checkActorTopics(owner, subscriber *kind) error {
+func (cl *cluster) checkActorTopics(owner *kind) error {
 	roles := cl.cfg.Roles
 	if cl.cfg.Voter {
 		roles = append(slices.Clone(roles), roleVoter)
 	}
 	if !owner.trusts(roles) {
 		return fmt.Errorf("%w: a node with roles %q may not call %s", ErrAccess, roles, owner.name)
-	}
-	for _, m := range cl.view.Load().noActorTopics {
-		if slices.Contains(m.Kinds, owner.name) || slices.Contains(m.Kinds, subscriber.name) {
-			return fmt.Errorf("%w: node %q has no actor topics; upgrade it first", ErrVersion, m.Name)
-		}
 	}
 	return nil
 }

@@ -110,9 +110,6 @@ func (f *fanOut) groupOf(link *peerLink) *fanOutGroup {
 
 // takeForFanOut returns the link to the node of c's actor, and its entry in a frame. The caller then has
 // the turn of a clustered cell. The link is nil if the actor needs its own message.
-//
-// Mixed clusters: that includes actors on nodes of 3ea76194 and earlier. Release 1.1 may delete the checks
-// of features.fanOut.
 func (c *cell) takeForFanOut() (*peerLink, frame.Receiver) {
 	receiver := frame.Receiver{Kind: c.kind.hash, ID: c.key.ID, Name: c.name()}
 	if !c.kind.clustered {
@@ -123,10 +120,6 @@ func (c *cell) takeForFanOut() (*peerLink, frame.Receiver) {
 	if x == nil {
 		return nil, receiver
 	}
-	if !x.link.features.fanOut {
-		c.leaveTurn()
-		return nil, receiver
-	}
 	receiver.Epoch, receiver.Way = x.toEpoch(), x.route
 	return x.link, receiver
 }
@@ -134,7 +127,7 @@ func (c *cell) takeForFanOut() (*peerLink, frame.Receiver) {
 func (c *cell) foreignFanOutLink() *peerLink {
 	cl, x := c.kind.node.cluster, c.extra()
 	link, err := cl.link(cl.view.Load().session[x.foreign])
-	if err != nil || !link.features.fanOut {
+	if err != nil {
 		return nil
 	}
 	if window := x.window.Load(); window != nil {

@@ -85,7 +85,7 @@ func (c *cell) checkOwner(owner Ref) error {
 	case len(owner.Name) > maxKeyBytes:
 		return fmt.Errorf("%w: the key has %d bytes, the limit is %d", ErrBadArguments, len(owner.Name), maxKeyBytes)
 	case n.cluster != nil:
-		return n.cluster.checkActorTopics(k, c.kind)
+		return n.cluster.checkActorTopics(k)
 	}
 	return nil
 }

@@ -265,7 +265,7 @@ func (n *Node) awaitDelivery(ctx context.Context, from Caller, ref Ref) error {
 	if found, err := Invoke(bareContext{ctx}, HandleOf(from, ref), txProbeMethod, txProbe{}); err == nil && found.Here {
 		return nil
 	}
-	return n.awaitTurnEnd(ctx, ref) // the actor is moving or inactive, or its node is older
+	return n.awaitTurnEnd(ctx, ref) // the actor is moving or inactive
 }
 
 // awaitTurnEnd is awaitDelivery, and also waits for the end of the turn that the actor is running.

@@ -16,7 +16,6 @@ package troupe
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -134,28 +133,13 @@ func (w *watchedWait) probe(ctx context.Context) {
 	n, p := w.node, txProbe{From: w.holder.ref(), Urgent: w.mode.urgent()}
 	visit := actorsOf(w.steps)
 	for i := 0; i < min(len(visit), maxProbed) && ctx.Err() == nil; i++ {
-		found, err := n.sendProbe(ctx, visit[i], p)
-		if errors.Is(err, ErrUnknownMethod) && w.mayDeadlockWith(ctx, visit[i]) {
-			w.cancel(fmt.Errorf("%w: %v, on a node of an older version, is blocked", ErrConflict, visit[i]))
-			return
-		}
+		found, _ := n.sendProbe(ctx, visit[i], p)
 		for _, ref := range found.Awaited { // after an error, the next round tries again
 			if ref != p.From && !slices.Contains(visit, ref) {
 				visit = append(visit, ref)
 			}
 		}
 	}
-}
-
-// mayDeadlockWith guesses for an actor whose node does not know probes, and does not announce
-// StepsLast. Its order can differ only between kinds. An actor that ends its turn is not deadlocked.
-func (w *txWait) mayDeadlockWith(ctx context.Context, ref Ref) bool {
-	if w.mode.limited() || !w.mode.urgent() && ref.Kind == w.holder.kind.name {
-		return false
-	}
-	ctx, cancel := context.WithTimeout(ctx, w.node.cfg.DeadlockTimeout)
-	defer cancel()
-	return errors.Is(w.node.awaitTurnEnd(ctx, ref), ErrTimeout)
 }
 
 // txProbe says that From waits for the receiver. The zero probe only asks where the receiver is.

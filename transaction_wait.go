@@ -54,11 +54,6 @@ type txWait struct {
 	mode   waitMode
 }
 
-// errOlderNodeStuck is the only reason for which a wait for the outcome ends early. Other waits resolve.
-//
-// Mixed clusters: for nodes of 595afab and earlier, which have no deadlock probes. Release 1.1 may delete it.
-var errOlderNodeStuck = fmt.Errorf("%w: possible deadlock, an actor on a node of an older version was blocked for Config.DeadlockTimeout", ErrTimeout)
-
 // run calls wait, which returns as forwardSteps does, with a context that ends at the limit or when
 // the holder has to yield.
 func (w txWait) run(ctx context.Context, wait func(context.Context) (txResult, error)) (txResult, error) {
@@ -78,9 +73,6 @@ func (w txWait) run(ctx context.Context, wait func(context.Context) (txResult, e
 	case result.Committed || ctx.Err() != nil:
 	case errors.Is(result.Cause, context.Canceled) && errors.Is(cause, ErrConflict):
 		result.Cause, result.Yielded = cause, true
-		if err != nil {
-			err = &CallError{To: result.Actor, Method: result.Method, Sent: true, Err: errOlderNodeStuck}
-		}
 	case w.mode.limited() && errors.Is(result.Cause, context.DeadlineExceeded):
 		result.Cause = fmt.Errorf("%w: no commit within Config.DeadlockTimeout, %v", ErrConflict, limit)
 	}

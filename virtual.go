@@ -450,11 +450,6 @@ func (c *cell) runDeactivate(mayStay bool) (err error) {
 		for _, a := range x.attachments {
 			err = errors.Join(err, a.Deactivate(ctx))
 		}
-		for _, a := range x.attachments {
-			if documents, ok := a.(wakeup.Leaver); ok && err == nil {
-				documents.Leave(ctx)
-			}
-		}
 	}
 	checkAllDocuments(c)
 	return err

@@ -3,7 +3,6 @@
 // Messages that bounce between missing actors. A fallback of RunIfStored usually returns goods to their sender,
 // who may be missing too. Each durable or one-way message of a fallback therefore counts the fallbacks in a row that
 // have led to it. The count is in meta on a node, and precedes the encoded arguments elsewhere; see wakeup.AddBounces.
-// The fallback of an older version starts the count again.
 
 package troupe
 

@@ -248,9 +248,6 @@ func (a *Accounts) erasePlayer(ctx context.Context, player troupe.Ref) error {
 		return err
 	}
 	err := a.node.Call(ctx, player, wakeup.EraseMethod, nil)
-	if errors.Is(err, troupe.ErrUnknownMethod) { // the player is on an older node
-		err = a.node.Call(ctx, player, wakeup.EraseHandler, nil)
-	}
 	if err != nil {
 		return err
 	}

@@ -5,14 +5,12 @@ package account
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"time"
 	"unicode/utf8"
 
-	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/typed"
 )
 
@@ -39,9 +37,6 @@ type Imported struct {
 // the first character, and returns ErrNotFound if that account is erased.
 func (a *Accounts) Import(ctx context.Context, user Imported) (Account, error) {
 	r, err := a.importUser(ctx, user)
-	if errors.Is(err, troupe.ErrUnknownMethod) {
-		err = fmt.Errorf("account: upgrade all nodes before the import: %w", err)
-	}
 	return describe(r, taken(err, "the name, the address, a provider's user or a player belongs to another account"))
 }
 

@@ -16,7 +16,7 @@ import (
 const (
 	maxUnlinked = 16
 	// suspendedSuffix follows the provider of a link that does not sign in. Such a link keeps its claim, so
-	// its user gets an explanation instead of an empty account. Older nodes would ignore a separate field.
+	// its user gets an explanation instead of an empty account.
 	suspendedSuffix = " (suspended)"
 )
 

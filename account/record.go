@@ -81,7 +81,6 @@ type Ban struct {
 }
 
 // record is the document of an account. Messages have its fields by position, so only append fields.
-// An older node can drop or keep a field that it does not know, and neither may give access to the account.
 type record struct {
 	// Version increases with each change. It is 0 if the account does not exist.
 	Version     int64
@@ -92,7 +91,7 @@ type record struct {
 	Links       []link
 	Characters  []Character
 	Devices     []token
-	Resets      []token // also the token of a pending address, so that older nodes revoke and erase it
+	Resets      []token // also the token of a pending address, which is revoked and erased with them
 	Ban         *Ban
 
 	// Recheck is when the sessions are checked again after a revocation, or zero.
@@ -110,32 +109,12 @@ type record struct {
 	// Confirmed is the mailKey of the address that was confirmed last.
 	Confirmed string
 	Unlinked  []formerLink
-	// Requested is the beginning of the grace period. Older versions do not set it.
+	// Requested is the beginning of the grace period. Records of earlier releases lack it.
 	Requested time.Time
 
 	clock *clustertime.Clock `orm:"-" troupe:"-"` // set by Accounts.read
 	// signsOutAll is true in the change that has signed all devices out. That change also ends the sessions without a grant.
 	signsOutAll bool `orm:"-" troupe:"-"`
-}
-
-// keepNewFields copies the fields that release 47e34258 does not know into a record from such a node.
-//
-// Mixed clusters: for nodes of 47e34258. Release 1.1 may delete it.
-func (r *record) keepNewFields(stored *record) {
-	copy(r.Characters, stored.Characters) // they are only ever appended
-	if r.Erased != 0 {
-		return
-	}
-	r.Confirmed, r.Unlinked = stored.Confirmed, stored.Unlinked
-	known := slices.Concat(stored.Devices, stored.Resets)
-	for _, tokens := range [][]token{r.Devices, r.Resets} {
-		for i, next := range tokens {
-			if j := slices.IndexFunc(known, func(t token) bool { return t.Hash == next.Hash }); j >= 0 {
-				tokens[i] = known[j]
-				tokens[i].Used = next.Used
-			}
-		}
-	}
 }
 
 // token is what the server keeps of a device token, reset token or confirmation token.

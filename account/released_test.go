@@ -21,20 +21,3 @@ func (a *Accounts) StoreAsReleased(t *testing.T, name, email, password string) i
 	require.NoError(t, a.commit(t.Context(), r, nil, keys))
 	return r.ID
 }
-
-func TestChangeByOlderNodeKeepsNewFields(t *testing.T) {
-	var actor accountActor
-	want := record{
-		Confirmed: "key", Unlinked: []formerLink{{ID: "u"}}, Characters: []Character{{Player: 1, Key: "ann"}},
-		Devices: []token{{Hash: "d", Provider: "steam"}}, Resets: []token{{Hash: "c", Email: "ann@mail.test"}},
-	}
-	actor.doc.Data = want
-	replace := func(next record) record {
-		next.Characters = []Character{{Player: 1}}
-		require.NoError(t, replaceMethod.Invoke(t.Context(), &actor, &replaceArgs{Next: next}, nil))
-		return actor.doc.Data
-	}
-	want.Version = 1
-	require.Equal(t, want, replace(record{Version: 1, Devices: []token{{Hash: "d"}}, Resets: []token{{Hash: "c"}}}))
-	require.Equal(t, record{Version: 2, Erased: 1, Characters: want.Characters}, replace(record{Version: 2, Erased: 1}))
-}

@@ -7,8 +7,7 @@
 //	1arkknight <id>    another place in a name
 //
 // The index is derived from the records, and a search checks each hit against its record. Its rows are
-// removed with their keys, so AC2 holds. search_pending.go repairs the index after a crash, and
-// search_runs.go decides when an older release has made a scan necessary.
+// removed with their keys, so AC2 holds. search_pending.go repairs the index after a crash.
 
 package account
 
@@ -139,8 +138,6 @@ type searchIndex struct {
 	stale, building atomic.Bool
 	// hasPending asks the next check to call repairPending.
 	hasPending atomic.Bool
-	// run is used by start, and then only by checkUntilStop.
-	run indexRun
 }
 
 func (x *searchIndex) open(ctx context.Context, node *troupe.Node, db *orm.DB) error {
@@ -240,33 +237,25 @@ func (x *searchIndex) start(ctx context.Context, s *server.Server) {
 	if x.store == nil {
 		return
 	}
-	if err := x.beginRun(ctx); err != nil {
-		x.stale.Store(true) // checkUntilStop logs the cause if it lasts
-	}
 	s.Go(x.checkUntilStop)
 }
 
 // checkUntilStop repairs pending changes, and checks the index whenever the members have changed. Only the youngest
-// member checks, because it has outlived all older releases after a rolling upgrade. At rest, it makes no request.
+// member checks. At rest, it makes no request.
 func (x *searchIndex) checkUntilStop(ctx context.Context) error {
 	var checked []uint64
 	var pending map[string]bool
-	var wasYoungest bool
 	for wait := scanDelay; sleep.For(ctx, wait); wait = scanRetry {
 		members, own := x.members()
 		isYoungest := own == slices.Max(members)
 		mustCheck := isYoungest && !slices.Equal(members, checked)
 		hasPending := x.hasPending.Swap(false)
-		err := x.beginRun(ctx)
-		if err == nil && (hasPending || mustCheck) {
+		var err error
+		if hasPending || mustCheck {
 			pending, err = x.repairPending(ctx, pending)
 		}
-		switch {
-		case err != nil:
-		case mustCheck:
+		if err == nil && mustCheck {
 			err = x.check(ctx)
-		case wasYoungest && !isYoungest:
-			err = x.noteOlder(ctx)
 		}
 		if ctx.Err() != nil {
 			break
@@ -277,7 +266,7 @@ func (x *searchIndex) checkUntilStop(ctx context.Context) error {
 			x.node.Logger().Warn("account: failed to update the search index, will retry", "err", err)
 			continue
 		}
-		checked, wasYoungest = members, isYoungest
+		checked = members
 		if now, _ := x.members(); !slices.Equal(now, members) {
 			checked = nil
 		}
@@ -300,39 +289,25 @@ func (x *searchIndex) members() (sessions []uint64, own uint64) {
 
 // check scans if the index may be incomplete.
 func (x *searchIndex) check(ctx context.Context) error {
-	state, err := x.readState(ctx)
-	if err != nil {
-		return err
-	}
-	if state.isComplete {
-		return x.writeState(ctx, nil, state.ended)
-	}
-	if err := x.writeState(ctx, nil, []string{completeKey}); err != nil {
+	rows, err := x.readKeys(ctx, stateAccount)
+	if err != nil || slices.ContainsFunc(rows, func(row orm.Row) bool { return row.Key == completeKey }) {
 		return err
 	}
 	hasEnded, err := x.scan(ctx)
 	if !hasEnded {
 		return err
 	}
-	if state.hasOlder {
-		return x.writeState(ctx, nil, state.ended)
-	}
-	return x.writeState(ctx, []string{completeKey}, state.ended)
+	return x.writeKeys(ctx, stateAccount, []string{completeKey}, nil)
 }
 
 // scan works half of the time. It leaves the work to a node that joins.
 func (x *searchIndex) scan(ctx context.Context) (hasEnded bool, err error) {
 	defer x.building.Store(false)
-	var hasRepaired bool
 	for after := stateAccount; ; {
 		began := time.Now()
 		page, cancel := context.WithTimeout(ctx, sweepTimeout)
 		last, changed, err := x.repair(page, after, scanPage)
 		cancel()
-		if changed && !hasRepaired {
-			hasRepaired = true
-			err = errors.Join(err, x.noteRepair(ctx))
-		}
 		if err != nil {
 			return false, fmt.Errorf("table %s: %w", searchTable.Name, err)
 		}

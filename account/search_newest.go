@@ -100,7 +100,7 @@ func (a *Accounts) saveNewestUntilStop(ctx context.Context) error {
 }
 
 func (a *Accounts) saveNewest(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, runTimeout)
+	ctx, cancel := context.WithTimeout(ctx, stateTimeout)
 	defer cancel()
 	stored, err := a.storedNewest(ctx)
 	if err != nil {

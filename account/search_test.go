@@ -6,8 +6,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -124,7 +122,7 @@ func TestScanRepairsSearchIndex(t *testing.T) {
 	})
 }
 
-func TestStartScansOnlyAfterOlderRelease(t *testing.T) {
+func TestStartDoesNotScanAgain(t *testing.T) {
 	testlevel.Landing(t, "a simulation")
 	const guests = 30
 	deploy := func(w *world) {
@@ -150,26 +148,6 @@ func TestStartScansOnlyAfterOlderRelease(t *testing.T) {
 			time.Sleep(3 * time.Minute)
 			w.Restart(0)
 		}, false},
-		"rollback soon after a repair": {1, func(w *world) {
-			w.register("magpie")
-			w.removeIndexKeys(append(w.stateKeys(), w.searchKeys()...)...)
-			deploy(w)
-			time.Sleep(5 * time.Second)
-			w.store.accountsFound.Store(0)
-			deploy(w)
-		}, true},
-		"deploy long after a repair": {1, func(w *world) {
-			key := fmt.Sprintf("2repair %d A", time.Now().AddDate(0, 0, -31).Unix())
-			_, err := w.store.Save(w.t.Context(), []orm.Group{{{Table: searchTable, Key: key, Data: []byte("{}"), Index: []any{int64(1)}, Mode: orm.Insert}}})
-			require.NoError(w.t, err)
-			deploy(w)
-		}, false},
-		"older member": {3, func(w *world) {
-			keys := w.stateKeys()
-			w.removeIndexKeys(slices.DeleteFunc(keys, func(key string) bool { return !strings.HasPrefix(key, "2run") })...)
-			w.Stop(2)
-			w.Restart(2)
-		}, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			runCluster(t, troupetest.Config{Nodes: c.nodes, Disk: true}, account.Config{}, func(*server.Config) {}, func(t *testing.T, w *world) {
@@ -182,7 +160,7 @@ func TestStartScansOnlyAfterOlderRelease(t *testing.T) {
 				time.Sleep(70 * time.Second)
 				require.Equal(t, c.scans, w.store.accountsFound.Load() >= guests, "%d accounts were read", w.store.accountsFound.Load())
 				if !c.scans {
-					require.Len(t, w.stateKeys(), 1+c.nodes, "the rows of stopped nodes are removed")
+					require.Len(t, w.stateKeys(), 1)
 				}
 			})
 		})

@@ -59,34 +59,21 @@ func (*accountActor) TroupeMethods() []troupe.AnyMethod { return accountMethods 
 
 type replaceArgs struct {
 	Next record `troupe:",secret"`
-	// Complete is false from a node of release 47e34258.
-	Complete bool
 }
 
 var replaceMethod = &troupe.Method[replaceArgs, struct{}]{
-	Name: "Replace", Number: 1, Step: true, ArgNames: []string{"next", "complete"}, Secret: []string{"next"},
+	Name: "Replace", Number: 1, Step: true, ArgNames: []string{"next"}, Secret: []string{"next"},
 	Invoke: func(_ context.Context, self any, args *replaceArgs, _ *struct{}) error {
 		data := &self.(*accountActor).doc.Data
 		if args.Next.Version != data.Version+1 {
 			return errChanged
-		}
-		if !args.Complete {
-			args.Next.keepNewFields(data)
 		}
 		*data = args.Next
 		return nil
 	},
 }
 
-// importMethod is replaceMethod under a number that release 47e34258 refuses, because it would drop Character.Key.
-//
-// Mixed clusters: for nodes of 47e34258. Release 1.1 may stop sending it, and 1.2 may delete it.
-var importMethod = &troupe.Method[replaceArgs, struct{}]{
-	Name: "Import", Number: 2, Step: true, ArgNames: replaceMethod.ArgNames, Secret: replaceMethod.Secret,
-	Invoke: replaceMethod.Invoke,
-}
-
-var accountMethods = []troupe.AnyMethod{replaceMethod, importMethod}
+var accountMethods = []troupe.AnyMethod{replaceMethod}
 
 // claim is the document that gives a credential, or a character with a key of its own, to one account.
 type claim struct{ Account int64 }
@@ -310,13 +297,9 @@ func (a *Accounts) change(ctx context.Context, id int64, edit func(r *record) er
 
 // commit stores the next version of a record, and releases and takes claims.
 func (a *Accounts) commit(ctx context.Context, r *record, release, take []string) error {
-	method := replaceMethod
-	if slices.ContainsFunc(r.Characters, func(c Character) bool { return c.Key != "" && slices.Contains(take, playerKey(a.Player(c))) }) {
-		method = importMethod
-	}
 	next := *r
 	next.signsOutAll = false // an actor on this node would keep it
-	steps := []troupe.Step{troupe.StepOf(troupe.HandleOf(a.node, troupe.ID(kindAccount, r.ID)), method, replaceArgs{next, true})}
+	steps := []troupe.Step{troupe.StepOf(troupe.HandleOf(a.node, troupe.ID(kindAccount, r.ID)), replaceMethod, replaceArgs{next})}
 	move := func(keys []string, args moveArgs) {
 		for _, key := range keys {
 			steps = append(steps, troupe.StepOf(troupe.HandleOf(a.node, troupe.Name(kindClaim, key)), moveMethod, args))

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/internal/adminclient"
 	"github.com/troupe-go/troupe/internal/errorlog"
 	"github.com/troupe-go/troupe/internal/typed"
 )
@@ -120,7 +119,7 @@ func (d *Desk) acknowledge(ctx context.Context, id string) (outcome string, err 
 	for _, a := range d.askPatiently(ctx, askAcknowledge, id) {
 		var removed *errorlog.Entry
 		err := a.Read(&removed)
-		if err != nil && !adminclient.IsUnknownQuery(err) { // older versions keep no errors
+		if err != nil {
 			failures = append(failures, a.Node+": "+err.Error())
 		}
 		if removed != nil {

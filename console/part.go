@@ -56,18 +56,11 @@ func (c Config) forServer(s *server.Server) Config {
 		if c.Block == nil {
 			c.Block, c.blockIsBan = a.BlockPlayer, c.directory != nil
 		}
-		if c.Find == nil && c.directory == nil { // an older version of package account
-			c.Find = func(ctx context.Context, text string) (found []Found, err error) {
-				err = a.FindPlayers(ctx, text, func(player troupe.Ref, name string) { found = append(found, Found{player, name}) })
-				return found, err
-			}
-		}
 	}
 	return c
 }
 
 // accounts is what the console uses of package account.
 type accounts interface {
-	FindPlayers(ctx context.Context, text string, found func(player troupe.Ref, name string)) error
 	BlockPlayer(ctx context.Context, player troupe.Ref, why string) error
 }

@@ -62,8 +62,7 @@ func TestLoggedErrorsAreFindings(t *testing.T) {
 		require.Equal(t, message, removed.Message)
 	}
 	for _, listed := range slices.AppendSeq(slices.Collect(maps.Keys(errorlog.Exceptions)), maps.Keys(errorlog.Losses)) {
-		isOfOlderModule := strings.HasPrefix(listed, "mq: ") || strings.HasPrefix(listed, "account: ")
-		assert.True(t, isOfOlderModule || slices.Contains(messages, listed), "package errorlog lists %q, which the code does not log", listed)
+		assert.True(t, slices.Contains(messages, listed), "package errorlog lists %q, which the code does not log", listed)
 	}
 }
 

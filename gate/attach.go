@@ -80,15 +80,6 @@ type Framing struct {
 	// runs, and fails with CodeNotDone. Set it to the client's own timeout, less the time that the network and a handler take.
 	// It does not apply to a request that is OneWay. By default, a request waits up to 25 s for a failover.
 	RequestTimeout time.Duration
-
-	// Parse is Decode for only an ID and a body. With Parse, an unknown ID or a malformed body ends the connection.
-	//
-	// Deprecated: Use Decode.
-	Parse func(frame []byte) (id uint32, body []byte, err error)
-	// Append is Encode for only an ID and a body.
-	//
-	// Deprecated: Use Encode.
-	Append func(b []byte, id uint32, body []byte) []byte
 }
 
 // A Goodbye is the reason for which the gate refuses or ends an attached connection.
@@ -134,7 +125,7 @@ func newGoodbye(bye frame.Goodbye) *Goodbye {
 func (g *Gate) Attach(ctx context.Context, conn net.Conn, who Identity, framing Framing) error {
 	target, err := g.frameTargetOf(who.Player.Kind)
 	if err == nil {
-		err = framing.validate(target)
+		err = framing.validate()
 	}
 	if err == nil && !g.enter() {
 		err = ErrStopped
@@ -162,21 +153,17 @@ func (g *Gate) Attach(ctx context.Context, conn net.Conn, who Identity, framing 
 	return err
 }
 
-func (f *Framing) validate(target *frameTarget) error {
+func (f *Framing) validate() error {
 	hasReader := f.Size != nil || f.Receive != nil
-	hasDecoder, hasEncoder := (f.Decode == nil) != (f.Parse == nil), (f.Encode == nil) != (f.Append == nil)
-	needsAllFields := f.Decode != nil || f.RequestTimeout > 0
 	switch {
-	case !hasReader || !hasDecoder || !hasEncoder:
-		return fmt.Errorf("%w: Framing needs Size or Receive, either Decode or Parse, and either Encode or Append", ErrConfig)
+	case !hasReader || f.Decode == nil || f.Encode == nil:
+		return fmt.Errorf("%w: Framing needs Size or Receive, Decode and Encode", ErrConfig)
 	case isTooShort(f.HeartbeatInterval) || isTooShort(f.RequestTimeout):
 		return fmt.Errorf("%w: Framing.HeartbeatInterval is %v and RequestTimeout is %v, want 0 or at least 1ms each", ErrConfig, f.HeartbeatInterval, f.RequestTimeout)
 	case f.MaxBodyBytes < 0:
 		return fmt.Errorf("%w: Framing.MaxBodyBytes is %d, want a positive number, or 0 for no limit", ErrConfig, f.MaxBodyBytes)
 	case f.Ping != nil && f.HeartbeatInterval == 0:
 		return fmt.Errorf("%w: Framing.Ping needs HeartbeatInterval", ErrConfig)
-	case needsAllFields && target.dropsFields:
-		return fmt.Errorf("%w: the generated code of the handler Frame is too old for this Framing; run \"troupe gen\"", ErrConfig)
 	}
 	return nil
 }

@@ -97,11 +97,7 @@ func (c *attachedConn) size(start []byte) (size int, err error) {
 
 func (c *attachedConn) decode(whole []byte) (f Frame, err error) {
 	defer c.recoverFraming(&err)
-	if c.framing.Decode != nil {
-		f, err = c.framing.Decode(whole)
-	} else {
-		f.ID, f.Body, err = c.framing.Parse(whole)
-	}
+	f, err = c.framing.Decode(whole)
 	if err == nil && !isRoute(f.Route) {
 		err = errRoute
 	}
@@ -288,9 +284,6 @@ func (c *attachedConn) appendFailure(out []byte, request Frame, status StatusErr
 func (c *attachedConn) encode(out []byte, m Frame) []byte {
 	if c.framing.exceedsLimit(m.Body) {
 		return c.refuseMessage(out, m)
-	}
-	if c.framing.Encode == nil {
-		return c.framing.Append(out, m.ID, m.Body)
 	}
 	return c.framing.Encode(out, m)
 }

@@ -31,7 +31,6 @@ const (
 	// flagFailure: the body is a frame.Reply with the status and the request's body.
 	flagFailure = 1
 	// flagAddressed: a varint tag and a length-prefixed route precede the body.
-	// Mixed clusters: a gate of c1eded0f cannot read them, but its framings have neither. Release 1.1 may delete this remark.
 	flagAddressed = 2
 )
 

@@ -86,7 +86,6 @@ func readFrame(r io.Reader) ([]byte, error) {
 	return append(whole, body...), err
 }
 
-// testFraming has the deprecated functions, which must keep working.
 func testFraming() gate.Framing {
 	return gate.Framing{
 		Size: func(start []byte) int {
@@ -95,14 +94,14 @@ func testFraming() gate.Framing {
 			}
 			return int(int32(binary.LittleEndian.Uint32(start)))
 		},
-		Parse: func(whole []byte) (uint32, []byte, error) {
+		Decode: func(whole []byte) (gate.Frame, error) {
 			id := binary.LittleEndian.Uint32(whole[4:]) // panics for a short frame
 			if id == 0 {
-				return 0, nil, errors.New("no ID")
+				return gate.Frame{}, errors.New("no ID")
 			}
-			return id, whole[headerBytes:], nil
+			return gate.Frame{ID: id, Body: whole[headerBytes:]}, nil
 		},
-		Append: appendFrame,
+		Encode: func(b []byte, m gate.Frame) []byte { return appendFrame(b, m.ID, m.Body) },
 		Failed: func(b []byte, request gate.Frame, status *gate.StatusError) []byte {
 			return append(b, textFrame("failed %x/%d: %d %s", request.ID, len(request.Body), status.User, status.Text)...)
 		},
@@ -255,7 +254,7 @@ var hero1 = troupe.ID("hero", 1)
 
 func heroServer(j *journal, cfg gate.Config) server.Config {
 	return server.Config{
-		Kinds:     []troupe.Kind{troupe.Virtual[hero]("hero", troupe.Role("game"), troupe.PlaceBy(troupe.PlaceLocal)), troupe.Virtual[veteran]("veteran")},
+		Kinds:     []troupe.Kind{troupe.Virtual[hero]("hero", troupe.Role("game"), troupe.PlaceBy(troupe.PlaceLocal))},
 		Documents: []*orm.Type{orm.Document[purseData]("purse")},
 		Parts: []server.Part{gate.Part(gate.PartConfig{Gate: cfg, OwnListener: func() bool { return true }}), {Name: "journal", Setup: func(_ context.Context, s *server.Server) error {
 			troupe.Provide(s.Node(), j)

@@ -154,7 +154,7 @@ func announceTypes(player troupe.Caller, gate string, types *messageTypes) {
 	ctx, cancel := context.WithTimeout(context.Background(), answerTimeout)
 	defer cancel()
 	_, err := troupe.Invoke(ctx, c.receiverOf(gate), typesMethod, typesArgs{to.kind, types.list})
-	if err != nil && !unsupported(err) {
+	if err != nil && !hasNotJoined(err) {
 		c.types.forget(to) // the next session tries again
 	}
 }

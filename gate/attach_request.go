@@ -61,11 +61,10 @@ const (
 
 // A frameTarget is the handler Frame of a kind.
 type frameTarget struct {
-	node        *troupe.Node
-	names       show.Frames // nil if the node has not called Join
-	info        troupe.MethodInfo
-	parameter   protowire.Number // of the Frame in the encoded arguments
-	dropsFields bool
+	node      *troupe.Node
+	names     show.Frames // nil if the node has not called Join
+	info      troupe.MethodInfo
+	parameter protowire.Number // of the Frame in the encoded arguments
 }
 
 func (g *Gate) frameTargetOf(kind string) (*frameTarget, error) {
@@ -92,7 +91,6 @@ func (g *Gate) frameTargetOf(kind string) (*frameTarget, error) {
 	target := &frameTarget{node: backend.node, info: *method.Info()}
 	target.parameter, _, _ = protowire.ConsumeTag(codec.Append(nil, sample))
 	target.names, _ = troupe.Service[show.Frames](backend.node)
-	target.dropsFields = dropsFields(method, target)
 	backend.frameTargets.Store(kind, target)
 	return target, nil
 }
@@ -104,41 +102,11 @@ func frameMethodOf(node *troupe.Node, kind string) troupe.AnyMethod {
 			args := m.ArgsType()
 			takesFrame := args.Kind() == reflect.Struct && args.NumField() == 1 && args.Field(0).Type == reflect.TypeFor[Frame]()
 			if k.Name == kind && m.Info().Name == "Frame" && takesFrame {
-				return declaredMethod(k.Type, m)
+				return m
 			}
 		}
 	}
 	return nil
-}
-
-// declaredMethod returns the *troupe.Method with which generated code has declared a handler. Without such code, it returns m.
-func declaredMethod(actor reflect.Type, m troupe.AnyMethod) troupe.AnyMethod {
-	generated, ok := reflect.New(actor.Elem()).Interface().(troupe.Dispatcher)
-	if !ok {
-		return m
-	}
-	for _, declared := range generated.TroupeMethods() {
-		if declared.Info() == m.Info() {
-			return declared
-		}
-	}
-	return m
-}
-
-// dropsFields reports whether a handler has its own codec of Frame, which lacks the fields from Route on.
-// The generator of release c1eded0f has written such code.
-func dropsFields(method troupe.AnyMethod, target *frameTarget) bool {
-	fields := reflect.Indirect(reflect.ValueOf(method))
-	if fields.Kind() != reflect.Struct {
-		return false
-	}
-	parse := fields.FieldByName("ParseArgs") // of a troupe.Method
-	if !parse.IsValid() || parse.IsNil() {
-		return false
-	}
-	args := reflect.New(method.ArgsType())
-	parse.Call([]reflect.Value{reflect.ValueOf(target.encode(&Frame{Tag: 1})), args})
-	return args.Elem().Field(0).FieldByName("Tag").IsZero()
 }
 
 // encode returns the handler's arguments, without reflection.
@@ -179,7 +147,7 @@ func (s *session) executeFrame(f Frame, here *inlineCall) {
 	if here != nil {
 		here.begun, here.took = start, took
 	}
-	if status.User == badMessageCode && c.framing.Decode != nil && c.framing.Failed != nil {
+	if status.User == badMessageCode && c.framing.Failed != nil {
 		status = statusOfBadMessage(status)
 	}
 	g.metrics.Request(player.Kind, s.nameOf(&f), status.Code, took, len(f.Body), 0)

@@ -89,7 +89,7 @@ func TestAttachedRequestHasAtMost63Levels(t *testing.T) {
 		c.Write(frameOf(list))
 		c.expect("list")
 		c.Write(frameOf(&structpb.ListValue{Values: []*structpb.Value{structpb.NewListValue(list)}}))
-		require.Contains(t, c.next(), "bye protocol: malformed body of message 129")
+		require.Contains(t, c.next(), "malformed body of message 129")
 	})
 }
 
@@ -97,13 +97,11 @@ func TestAttachedBadInput(t *testing.T) {
 	inEachStudio(t, func(t *testing.T, s *studio) {
 		other := s.login(troupe.ID("hero", 2))
 		for cause, sent := range map[string][]byte{
-			"unknown message ID 5": appendFrame(nil, 5, nil),
-			"malformed body of message 127 (google.protobuf.Int64Value)": appendFrame(nil, idBuy, []byte{0xff}),
-			"frame of 16777216 bytes is too large":                       {0, 0, 0, 1},
-			"frame is too large":                                         make([]byte, 65<<10),
-			"invalid frame header":                                       {0, 0, 0, 0x80},
-			"invalid frame: no ID":                                       appendFrame(nil, 0, nil),
-			"the server cannot process a frame":                          {5, 0, 0, 0, 0},
+			"frame of 16777216 bytes is too large": {0, 0, 0, 1},
+			"frame is too large":                   make([]byte, 65<<10),
+			"invalid frame header":                 {0, 0, 0, 0x80},
+			"invalid frame: no ID":                 appendFrame(nil, 0, nil),
+			"the server cannot process a frame":    {5, 0, 0, 0, 0},
 		} {
 			c := s.login(hero1)
 			c.Write(append(sent, textFrame("behind")...))
@@ -321,7 +319,7 @@ func TestAttachedMistakes(t *testing.T) {
 		c, err := s.attach(s.g, gate.Identity{Player: troupe.ID("gate", 1)})
 		require.ErrorContains(t, err, "needs the handlers Session and Frame")
 		c.expect("EOF")
-		s.framing.Append = func([]byte, uint32, []byte) []byte { panic("a bug") }
+		s.framing.Encode = func([]byte, gate.Frame) []byte { panic("a bug") }
 		c, _ = s.attach(s.g, gate.Identity{Player: hero1})
 		c.expect("EOF")
 		s.framing.RequestTimeout = 4000
@@ -414,7 +412,7 @@ func attachWebSocket(w http.ResponseWriter, r *http.Request, g *gate.Gate, who g
 
 func TestAttachedFramingMayIgnoreItsBuffer(t *testing.T) {
 	inStudio(t, oneNode, gate.Config{}, func(t *testing.T, s *studio) {
-		s.framing.Append = func(_ []byte, id uint32, body []byte) []byte { return appendFrame(nil, id, body) }
+		s.framing.Encode = func(_ []byte, m gate.Frame) []byte { return appendFrame(nil, m.ID, m.Body) }
 		s.framing.Goodbye = func(b []byte, why *gate.Goodbye) []byte { return append(b[:0], textFrame("%s", why.Reason)...) }
 		c := s.login(hero1)
 		s.atomically(c, func(h *hero) error {

@@ -28,12 +28,6 @@ const kindReceiver = "gate"
 // Gates announce their load on topicInfo.
 const topicInfo = "gate.info"
 
-// Mixed clusters: nodes of af935beb and earlier look for sessions on topicFind, and exchange the messages
-// for a gate on topicOf. Release 1.1 may delete both.
-const topicFind = "gate.find"
-
-func topicOf(gate string) string { return "gate.to." + gate }
-
 // A Cluster connects a node to the cluster's gates. Call Join on every node, and NewGate
 // on the nodes that serve clients.
 //
@@ -306,9 +300,6 @@ func (c *Cluster) ask(player troupe.Ref) {
 }
 
 func (c *Cluster) askOthers(player troupe.Ref) (err error) {
-	if c.roster.routes.Load().hasOlder {
-		return troupe.Publish(c.sender(), topicFind, find{player})
-	}
 	for _, gate := range c.gatesOf(player) {
 		err = errors.Join(err, c.tell(gate, &gateMessage{Find: &find{player}}))
 	}

@@ -104,7 +104,8 @@ func (c *Cluster) send(gate string, m *gateMessage) error {
 	}
 	buf.Bytes = buf.Bytes[:0]
 	m.code(codec.Encoder(buf))
-	err := c.sendPacket(gate, class, packet{buf.Bytes})
+	// The node is the sender, because the gate checks the Fence of a push itself.
+	err := troupe.Post(c.receiverOf(gate), packetMethod, packet{buf.Bytes})
 	if cap(buf.Bytes) <= 2*maxBatchBytes {
 		c.buffers.Put(buf)
 	}
@@ -116,17 +117,6 @@ func (c *Cluster) send(gate string, m *gateMessage) error {
 		c.tracker.refused(gate, m.Number)
 	}
 	return err
-}
-
-// sendPacket copies p to the connection. It sends as the node, because the gate checks the Fence of a push itself.
-func (c *Cluster) sendPacket(gate string, class peerClass, p packet) error {
-	if class == peerOlder { // the oldest of these lack packetMethod
-		reached, err := troupe.PublishCounted(c.sender(), topicOf(gate), p)
-		if err != nil || reached > 0 {
-			return err
-		}
-	}
-	return troupe.Post(c.receiverOf(gate), packetMethod, p)
 }
 
 // take handles a message from another node.
@@ -265,12 +255,6 @@ func (a *receiverActor) OnActivate(context.Context) error {
 	}
 	a.cluster = c
 	_, err := troupe.Subscribe(a, topicInfo, func(_ context.Context, heard announcement) { c.noteAnnouncement(&heard) })
-	if err == nil {
-		_, err = troupe.Subscribe(a, topicFind, func(_ context.Context, f find) { c.found(f.Player) })
-	}
-	if err == nil {
-		_, err = troupe.Subscribe(a, topicOf(c.node.Name()), func(_ context.Context, p packet) { a.take(p) })
-	}
 	return err
 }
 
@@ -289,22 +273,22 @@ type hasArgs struct {
 	Session uint64 `troupe:"1"`
 	// Probe: the gate finds out whether the client is still there.
 	Probe bool `troupe:"2"`
-	// Player, if set, asks for that player's connected session instead. Older gates ignore it.
+	// Player, if set, asks for that player's connected session instead.
 	Player troupe.Ref `troupe:"3"`
-	// Offline includes a session of Player that waits for a resume. Older gates ignore it.
+	// Offline includes a session of Player that waits for a resume.
 	Offline bool `troupe:"4"`
-	// Forget ends the gate's wait for Player to return from an interruption. Older gates ignore it.
+	// Forget ends the gate's wait for Player to return from an interruption.
 	Forget bool `troupe:"5"`
-	// Replace ends Session as replaced. Older gates ignore it.
+	// Replace ends Session as replaced.
 	Replace bool `troupe:"6"`
-	// ReplaceAt names another gate, to which this one passes the replacement of Session on. Older gates ignore it.
+	// ReplaceAt names another gate, to which this one passes the replacement of Session on.
 	ReplaceAt string `troupe:"7"`
 }
 
 type hasReply struct {
 	Has    bool     `troupe:"1"`
 	Client liveness `troupe:"2"`
-	// The other fields are the response to hasArgs.Player. Older gates omit the times; see Identity.
+	// The other fields are the response to hasArgs.Player.
 	Session     SessionRef `troupe:"3"`
 	Device      string     `troupe:"4"`
 	Opened      int64      `troupe:"5"`

@@ -30,8 +30,6 @@ type peerClass uint8
 const (
 	peerUnknown   peerClass = iota // it has not responded yet
 	peerNotJoined                  // it has not called Join, so it has no session and cannot push
-	// Mixed clusters: for nodes of af935beb and earlier, which have no session directory. Release 1.1 may delete peerOlder.
-	peerOlder
 	peerCurrent
 )
 
@@ -65,7 +63,6 @@ type routeTable struct {
 	rings []ringUsers
 	// unlisted are the members that may have sessions which are not in the directory.
 	unlisted []string
-	hasOlder bool
 }
 
 // ringUsers names the members whose sessions a query of a ring finds.
@@ -86,7 +83,6 @@ func (r *roster) publishLocked() {
 	for _, lease := range slices.Sorted(maps.Keys(r.peers)) { // the newer lease of a name comes last
 		p := r.peers[lease]
 		next.names[lease], next.classes[p.name] = p.name, p.class
-		next.hasOlder = next.hasOlder || p.class == peerOlder
 		if p.class == peerCurrent {
 			homes = append(homes, lease)
 		}
@@ -200,8 +196,6 @@ func (r *roster) noteStatus(lease uint64, status statusReply, err error) (done b
 		return true
 	case errors.Is(err, troupe.ErrUnknownKind):
 		p.class = peerNotJoined
-	case errors.Is(err, troupe.ErrUnknownMethod):
-		p.class = peerOlder
 	case err != nil, status.Lease != lease:
 		return false
 	default:
@@ -243,7 +237,7 @@ var statusMethod = &troupe.Method[statusArgs, statusReply]{
 	},
 }
 
-// An announcement is the message of topicInfo. Older nodes read and write it as an Info.
+// An announcement is the message of topicInfo.
 type announcement struct {
 	Name      string `troupe:"1"`
 	TCP       string `troupe:"2"`

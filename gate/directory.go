@@ -228,7 +228,7 @@ func (c *Cluster) queryEach(nodes []string, args hasArgs) (replies []hasReply, c
 }
 
 // A gate reads the directory while it lists a login. It passes the result on in the Reason of the Opened event,
-// which saves the actor a second read. The generated codecs of released games would drop a new field.
+// which saves the actor a second read.
 const (
 	knownAtPrefix = "known at:"
 	maxKnownAt    = 8 // gates in one Reason

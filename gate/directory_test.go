@@ -239,17 +239,3 @@ func TestDirectoryFollowsTheMembers(t *testing.T) {
 		check(1)
 	})
 }
-
-func TestOlderNodeIsQueriedDirectly(t *testing.T) {
-	var r roster
-	r.init()
-	for i, err := range []error{troupe.ErrUnknownMethod, troupe.ErrUnknownKind, troupe.ErrTimeout, nil} {
-		lease := uint64(i + 1)
-		r.peers[lease] = &peer{name: []string{"older", "voter", "silent", "current"}[i]}
-		r.noteStatus(lease, statusReply{Lease: lease}, err)
-	}
-	routes := r.routes.Load()
-	require.ElementsMatch(t, []string{"older", "silent"}, routes.unlisted)
-	require.Equal(t, []uint64{4}, routes.current.homes)
-	require.True(t, routes.hasOlder)
-}

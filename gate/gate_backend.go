@@ -37,7 +37,7 @@ type Identity struct {
 	// replace a session that the player has opened since. The gate sets it from the hello.
 	LastContact int64
 	// Grant names the credential of the login, so that Config.Verify can find out whether it was
-	// revoked. It has at most 64 bytes, and the client can read it. Older gates refuse such a login.
+	// revoked. It has at most 64 bytes, and the client can read it.
 	// It is not serialized, so an actor on another node does not see it.
 	Grant string `troupe:"-"`
 }
@@ -123,7 +123,7 @@ type SessionEvent struct {
 // after a minute in which the server could take logins.
 func (e SessionEvent) Interrupted() bool {
 	if e.Change == Closed {
-		// Mixed clusters: a gate of 3cb83bd7 or earlier sends this event at its shutdown, as a gate from New does.
+		// A gate from New sends this event at its shutdown.
 		return e.Reason == frame.ReasonShutdown.String()
 	}
 	return e.Change == Offline && strings.HasPrefix(e.Reason, interruptedPrefix)

@@ -123,7 +123,7 @@ func (k *Keys) Sign(c Claims) string {
 	p = binary.AppendUvarint(p, c.Session)
 	p = binary.AppendUvarint(p, c.Serial)
 	p = binary.AppendVarint(p, c.Issued)
-	if c.Grant != "" { // older gates refuse a token with this field
+	if c.Grant != "" {
 		p = fields.AppendText(p, c.Grant)
 	}
 	signed := tokenPrefix + k.Active + "." + tokenEncoding.EncodeToString(p)

@@ -240,14 +240,14 @@ func (p *Presence) locate(from troupe.Caller, e SessionEvent) error {
 }
 
 // interrupt handles the end of a session that the server has caused. The session stays known, because
-// released games take a zero Session for a player who has left.
+// games take a zero Session for a player who has left.
 func (p *Presence) interrupt(from troupe.Caller, e SessionEvent) {
 	known := p.session.ID == e.Session.ID
 	if p.hasSession() && !known {
 		return
 	}
 	p.session, p.state = e.Session, stateInterrupted
-	// The gates send Closed. The checks are for a gate that crashes before, or is of an earlier release.
+	// The gates send Closed. The checks are for a gate that crashes before.
 	if known || e.Change == Closed {
 		p.heard(from)
 	}
@@ -263,7 +263,7 @@ func (p *Presence) doubt(from troupe.Caller) {
 }
 
 // assume records the session of the first event of a new instance, until a gate names the player's session.
-// Released games take a zero Session for a player who has left.
+// Games take a zero Session for a player who has left.
 func (p *Presence) assume(from troupe.Caller, e SessionEvent) {
 	if !p.session.IsZero() || p.closed != 0 || e.Session.IsZero() {
 		return

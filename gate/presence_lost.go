@@ -117,7 +117,7 @@ func (c *Cluster) queryGate(gate string, args hasArgs) (reply hasReply, answers 
 	ctx, cancel := context.WithTimeout(context.Background(), answerTimeout)
 	defer cancel()
 	reply, err := troupe.Invoke(ctx, c.receiverOf(gate), hasMethod, args)
-	return reply, err == nil || unsupported(err) // a node that has not called Join has no session
+	return reply, err == nil || hasNotJoined(err) // such a node has no session
 }
 
 // has answers queryGate for the local gate.

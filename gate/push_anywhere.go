@@ -122,7 +122,7 @@ func (c *Cluster) declareToAll() bool {
 	responses := make(chan response, len(classes))
 	calls, relays := 0, 0
 	for name, class := range classes { // in random order
-		if name == c.node.Name() || class == peerNotJoined || class == peerOlder {
+		if name == c.node.Name() || class == peerNotJoined {
 			continue
 		}
 		args := declarationArgs{Node: c.node.Name(), Relay: class == peerCurrent && relays < declarationRelays}
@@ -134,7 +134,7 @@ func (c *Cluster) declareToAll() bool {
 			ctx, cancel := context.WithTimeout(context.Background(), peerTimeout)
 			defer cancel()
 			_, err := troupe.Invoke(ctx, c.receiverOf(name), declarationMethod, args)
-			responses <- response{relay: args.Relay, ok: err == nil || unsupported(err)}
+			responses <- response{relay: args.Relay, ok: err == nil || hasNotJoined(err)}
 		}()
 	}
 	all := true

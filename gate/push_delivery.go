@@ -208,7 +208,7 @@ func (t *deliveryTracker) unanswered(gate string, nodeSession uint64, err error)
 		tr.silent = time.Now()
 	}
 	switch {
-	case unsupported(err): // the node has not called Join, or runs b20e2b3 or an earlier release
+	case hasNotJoined(err):
 		tr.without = map[uint64]bool{nodeSession: true}
 	case nodeSession == 0 && time.Since(tr.silent) > deliveryQueryTimeout:
 	default:

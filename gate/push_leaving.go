@@ -131,24 +131,20 @@ func (c *Cluster) noteStaying(m troupe.Member) {
 	}
 }
 
-// trustWithoutReceipts counts a draining node as graceful if it sends no receipts: because it has not
-// called Join and cannot push, or because it runs 3cb83bd7 or an earlier release.
-//
-// Mixed clusters: the second case is for nodes of 3cb83bd7 and earlier. Release 1.1 may delete it.
+// trustWithoutReceipts counts a draining node as graceful if it sends no receipts, because it has not
+// called Join and cannot push.
 func (c *Cluster) trustWithoutReceipts(m troupe.Member) {
 	ctx, cancel := context.WithTimeout(context.Background(), leaveTimeout)
 	defer cancel()
 	_, err := troupe.Invoke(ctx, c.receiverOf(m.Name), leavingMethod, leavingArgs{})
-	if unsupported(err) {
+	if hasNotJoined(err) {
 		c.leaving.finished(m.Session)
 		c.tracker.ignore(m.Name, m.Session)
 	}
 }
 
-// unsupported reports whether a call has failed because its target has no such kind or method.
-func unsupported(err error) bool {
-	return errors.Is(err, troupe.ErrUnknownKind) || errors.Is(err, troupe.ErrUnknownMethod)
-}
+// hasNotJoined reports whether a call has failed because its target's node has not called Join.
+func hasNotJoined(err error) bool { return errors.Is(err, troupe.ErrUnknownKind) }
 
 // reportLostLease tells all clients that they may have missed pushes, if this node has lost its lease. The other
 // nodes have refused pushes to its gate until it joined again. It is called once a second.
@@ -180,7 +176,7 @@ func (f *finisher) Finish(ctx context.Context) {
 	var exchanges sync.WaitGroup
 	for _, node := range c.peers() {
 		exchanges.Go(func() {
-			if err := c.takeLeave(ctx, node); err != nil && !unsupported(err) {
+			if err := c.takeLeave(ctx, node); err != nil && !hasNotJoined(err) {
 				c.node.Logger().Debug("gate: failed to confirm the last pushes", "to", node, "error", err)
 			}
 		})

@@ -22,7 +22,7 @@ const lossReportDelay = 250 * time.Millisecond
 // maxReported bounds the sessions and players of one message.
 const maxReported = 4096
 
-// A lossReport names the sessions whose clients may have missed pushes. Older gates ignore it.
+// A lossReport names the sessions whose clients may have missed pushes.
 type lossReport struct {
 	Sessions []missedArgs   `troupe:"1"`
 	Players  []missedPlayer `troupe:"2"`

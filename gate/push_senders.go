@@ -128,10 +128,6 @@ func (g *Gate) takeOverSenders(s *session, moved []movedSender) {
 	if c == nil {
 		return
 	}
-	// Mixed clusters: gates of af935beb and earlier name no senders. Release 1.1 may delete this case.
-	if len(moved) == 0 {
-		moved = []movedSender{{Node: anyNode, Millis: forwardFor.Milliseconds()}}
-	}
 	c.listings.change(s.who.Player, func(e *listing) {
 		for _, m := range moved {
 			e.senders.add(m.Node, time.Now().Add(time.Duration(m.Millis)*time.Millisecond))
@@ -167,9 +163,7 @@ func (g *Gate) nodeLeft(c *Cluster, left peer, draining, lossy bool) {
 		}
 		s.mu.Unlock()
 	}
-	// Mixed clusters: nodes of af935beb and earlier do not report their pushes through a crashed gate. Release 1.1 may delete hasOlder.
-	unknownSenders := left.class == peerUnknown || left.class == peerOlder || c.roster.routes.Load().hasOlder
-	mayAffectAll := left.pushesAnywhere || unknownSenders
+	mayAffectAll := left.pushesAnywhere || left.class == peerUnknown
 	if lossy && !own && mayAffectAll {
 		g.reportToAllGradually()
 	}

@@ -22,7 +22,7 @@ import (
 const (
 	// askRouteEvery bounds the queries for a route. In between, commands without a route pass through the player.
 	askRouteEvery = time.Second
-	// askRouteAfterError replaces askRouteEvery after a failed query, such as one to a node of an older release.
+	// askRouteAfterError replaces askRouteEvery after a failed query.
 	askRouteAfterError = 10 * time.Second
 	// maxRoomWait bounds how long a request waits for the commands before it. After that, the session does not wait
 	// again for stalledFor, so that a room that hangs does not stop its players.
@@ -69,22 +69,13 @@ func (s *session) routeOf(node *troupe.Node, r *frame.Request, method string) (r
 		p.seat.beginRequest(!c.oneWay)
 		return route, nil
 	}
-	// Mixed clusters: a room of af935beb does not check the session, and counts its bytes as arguments.
-	// Release 1.1 may delete hasOlder.
-	peers, joined := s.g.cfg.Peers.(*nodePeers)
-	hasOlder := joined && peers.c.roster.routes.Load().hasOlder
 	if s.precedesStayLocked(r) {
-		if hasOlder {
-			return route, c.encodeRefused(&s.g.buffers)
-		}
 		// The player decides, because an earlier request may have taken yet another seat.
 		c.session, c.stay = s.id, p.seat.stay.Before()
 		return route, c.encode(&s.g.buffers, 0)
 	}
-	if !hasOlder {
-		c.session, c.stay = s.id, p.seat.stay
-		route = s.currentRouteLocked(node)
-	}
+	c.session, c.stay = s.id, p.seat.stay
+	route = s.currentRouteLocked(node)
 	if route.Room.IsZero() {
 		route = s.fallbackRouteLocked(node)
 	}
@@ -227,12 +218,6 @@ func cutBytes(b []byte, tag byte) (value, rest []byte) {
 		return nil, b
 	}
 	return value, b[1+size:]
-}
-
-// encodeRefused returns arguments without a kind of room, which the players of all releases refuse with room.ErrNoSeat.
-func (c *roomCommand) encodeRefused(pool *sync.Pool) *[]byte {
-	c.kind, c.args = nil, nil
-	return c.encode(pool, 0)
 }
 
 // encode returns the arguments of RoomCommand in a buffer of the pool, or those for the player if pass is 0.

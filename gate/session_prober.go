@@ -42,7 +42,7 @@ func (p *prober) Silent(ctx context.Context, player troupe.Ref) bool {
 		return !p.tellUnconnected(ctx, player)
 	}
 	if err != nil {
-		return !unsupported(err) // an older gate cannot probe
+		return !hasNotJoined(err)
 	}
 	args := probeArgs{Session: session.ID, Seq: reply.Seq}
 	begun, pause := time.Now(), minPollPause
@@ -68,7 +68,7 @@ func (p *prober) tellUnconnected(ctx context.Context, player troupe.Ref) bool {
 	defer cancel()
 	e := SessionEvent{Change: Offline, Identity: Identity{Player: player}, Reason: "no gate has a connection"}
 	err := p.node.Call(ctx, player, SessionMethod, nil, e)
-	if err == nil || unsupported(err) {
+	if err == nil || hasNotJoined(err) {
 		return true
 	}
 	code, _, _ := troupe.EncodeError(err)

@@ -35,11 +35,6 @@ type status struct {
 	SharedClock bool
 	// Horizon is the time before which entries may have been removed.
 	Horizon time.Time
-	// Began has the time at which each document type was first seen with history. Only older versions
-	// read it.
-	//
-	// Mixed clusters: for nodes of 47e34258. Release 1.1 may stop writing it.
-	Began map[string]time.Time
 	// Days counts the entries before Counted.
 	Days    []day
 	Counted time.Time
@@ -123,13 +118,6 @@ func (k *keeper) beginRound(ctx context.Context) error {
 		return err
 	}
 	now := k.service.clock.Due()
-	began := make(map[string]time.Time)
-	for _, t := range b.Types {
-		if began[t.Documents.Name] = now; !d.Began[t.Documents.Name].IsZero() {
-			began[t.Documents.Name] = d.Began[t.Documents.Name]
-		}
-	}
-	d.Began = began
 	keep := k.service.cfg.Keep
 	if horizon := d.Seen.Add(-keep); keep > 0 && horizon.After(d.Horizon) {
 		d.Horizon = horizon

@@ -86,7 +86,7 @@ type list struct{ Keys []string }
 const (
 	maxTries   = 7
 	maxBackoff = time.Second << (maxTries - 2)
-	// upgradeRetry is the pause between visits of an actor on an older node. They are not counted.
+	// upgradeRetry is the pause between visits of an actor on a node whose build lacks the step. They are not counted.
 	upgradeRetry = 5 * time.Second
 )
 

@@ -248,7 +248,7 @@ func (r *round) classify(v report) result {
 	return result{failed, v.Error}
 }
 
-// needsUpgrade reports whether a node does not know the kind, the step or visits.
+// needsUpgrade reports whether a node does not know the kind or the step.
 func needsUpgrade(err error) bool {
 	return (errors.Is(err, troupe.ErrUnknownMethod) || errors.Is(err, troupe.ErrUnknownKind)) && !errors.Is(err, troupe.ErrActivation)
 }

@@ -6,9 +6,7 @@
 //
 // A page of keys is saved before it is visited, because a step may change the filtered field. Jobs use
 // transactions and not durable messages, which report no outcome and would let a faulty handler block
-// a player's later messages. A visit has its own method number, which older nodes refuse; they would
-// ignore new fields of a transaction and commit without a receipt. Older nodes keep receipts as
-// unknown members, so jobs need no new protocol version.
+// a player's later messages.
 
 package jobs
 
@@ -195,9 +193,6 @@ func (r *runner) save(ctx context.Context) error {
 	defer cancel()
 	for _, e := range r.loaded {
 		d := &e.doc.Data
-		if d.canRun() && d.Paused == "" && d.Listed == 0 && r.jobs.selectsWithoutOutbox(d.Spec.Selection) {
-			d.Paused = pausedInEarlierVersions
-		}
 		if d.isOpen() && e != r.running && (d.Canceled || d.isVisited() && len(d.Failures) == 0) {
 			r.close(d)
 		}

@@ -101,15 +101,6 @@ func (j *Jobs) documentTypes(kind string) []reflect.Type {
 	return nil
 }
 
-// selectsWithoutOutbox reports whether a selection can have actors whose document with the Outbox is not stored.
-func (j *Jobs) selectsWithoutOutbox(s txn.Selection) bool {
-	if len(j.documentTypes(s.Kind)) <= 1 {
-		return false
-	}
-	byOutbox, err := j.selector.Select(j.kind(s.Kind), nil, nil) // fails if the kind has no Outbox
-	return err != nil || len(s.Filters) == 0 || s.Document != byOutbox.Document
-}
-
 // keysOf returns the sorted keys of a list.
 func keysOf(kind string, actors []troupe.Ref) (keys []string, err error) {
 	for _, ref := range actors {

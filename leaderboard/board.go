@@ -184,7 +184,7 @@ func (s Season) Remove(ctx context.Context, from troupe.Caller, player troupe.Re
 	}
 	args := deleteArgs{Season: s.Number, Player: player, Later: true, Purpose: s.purposeOf(ctx)}
 	reply, err := call(ctx, from, s.Board, deleteMethod, args)
-	if err != nil || reply.Season == 0 { // Mixed clusters: a node of 3cb83bd7 has finished already
+	if err != nil {
 		return reply.Removed, err
 	}
 	args.Season = reply.Season

@@ -174,13 +174,13 @@ func TestOperatorRemovesEntry(t *testing.T) {
 		w.submit(leaderboard.Score{Player: player(42), ID: "a", Value: 9999})
 		w.submit(leaderboard.Score{Player: player(1), ID: "a", Value: 5})
 		for _, c := range []struct{ args, response string }{
-			{`"board", "0", "player/42"`, "Removed the entry of player/42"},
-			{`"board", "0", "player/42"`, "nothing was removed"},
-			{`"board", "player/1", "0"`, "the season must be a number"},
-			{`"other", "0", "player/1"`, "not in Config.Boards"},
+			{`"board": "board", "season": "0", "player": "player/42"`, "Removed the entry of player/42"},
+			{`"board": "board", "season": "0", "player": "player/42"`, "nothing was removed"},
+			{`"board": "board", "season": "player/1", "player": "0"`, "the season must be a number"},
+			{`"board": "other", "season": "0", "player": "player/1"`, "not in Config.Boards"},
 		} {
-			body := strings.NewReader(`{"command": "leaderboard remove", "args": [` + c.args + `]}`)
-			r, response := httptest.NewRequestWithContext(t.Context(), "POST", "http://localhost/_commands/run", body), httptest.NewRecorder()
+			body := strings.NewReader(`{"why": "test", ` + c.args + `}`)
+			r, response := httptest.NewRequestWithContext(t.Context(), "POST", "http://localhost/leaderboards/remove", body), httptest.NewRecorder()
 			r.RemoteAddr = "127.0.0.1:1"
 			r.Header.Set("Content-Type", "application/json")
 			w.Server(0).Admin().ServeHTTP(response, r)

@@ -46,9 +46,6 @@ func callKnown[A, R any](ctx context.Context, from troupe.Caller, b Board, m *tr
 		switch {
 		case err == nil:
 			return reply, nil
-		// Mixed clusters: a node of 3cb83bd7 refuses an unknown board in OnActivate. Release 1.1 may delete this case.
-		case errors.Is(err, troupe.ErrActivation) && strings.Contains(err.Error(), ErrNotFound.Text):
-			return reply, unknownBoard(b)
 		case !errors.Is(err, errLoading) || time.Since(start) > loadTimeout:
 			return reply, err
 		case !sleep.Unless(ctx.Done(), pause):

@@ -70,9 +70,7 @@ func (k *keeper) commit(ctx context.Context, w *writes) {
 	}
 	h.Receipts = k.receipts.collect(w, k.board, k.clock, forget)
 	k.warnOfShortMemory()
-	if !k.held { // LB7
-		h.NoPages, h.NoBatches = len(k.current.pages) == 0, len(k.receipts.batches)+len(k.receipts.forgotten) == 0
-	}
+	h.NoPages, h.NoBatches = len(k.current.pages) == 0, len(k.receipts.batches)+len(k.receipts.forgotten) == 0
 	rows := append(w.rows, k.purged...)
 	k.purged, k.changed = nil, false
 	k.sequence++ // LB1
@@ -117,14 +115,7 @@ func (k *keeper) collect(w *writes, t *storedTable, limit int) (changes []byte) 
 		clear(t.reindex)
 	}
 	before := len(w.rows)
-	switch {
-	case !k.held:
-		changes = t.collect(w, k.db, limit)
-	case t == k.current:
-		changes = t.collectFixed(w, &k.head.Data.Cursor, limit)
-	default:
-		changes = t.collectFixed(w, nil, limit)
-	}
+	changes = t.collect(w, k.db, limit)
 	if len(w.rows) > before {
 		t.written = k.sent
 	}

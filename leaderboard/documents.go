@@ -24,7 +24,7 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// headVersion is 2, so that nodes of 3cb83bd7 refuse a board with tombstones or without pages in fixed places.
+// headVersion is the format of a board. Version 1 has its pages in fixed places, and no tombstones.
 const headVersion = 2
 
 func documents() []*orm.Type {
@@ -156,12 +156,6 @@ type writes struct {
 func (w *writes) newKey(group string) (key string, written uint64) {
 	*w.sequence++
 	return fmt.Sprintf("%s/w%d", group, *w.sequence), *w.sequence
-}
-
-// fixedKey is newKey for the numbered rows of version 1, which are overwritten.
-func (w *writes) fixedKey(group string, number int) (key string, written uint64) {
-	*w.sequence++
-	return fmt.Sprintf("%s/%d", group, number), *w.sequence
 }
 
 func (w *writes) insert(key string, doc any) {

@@ -133,9 +133,6 @@ func (v *service) EraseEntries(ctx context.Context, player troupe.Ref) error {
 			return err
 		}
 		_, err := call(ctx, from, s.Board, stoppedMethod, struct{}{})
-		if errors.Is(err, troupe.ErrUnknownMethod) { // Mixed clusters: the board is on a node of c1eded0f
-			return nil
-		}
 		return err
 	})
 }

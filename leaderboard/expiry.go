@@ -33,7 +33,7 @@ func (k *keeper) expiryOf(s *pastSeason) moment {
 func (k *keeper) abandonedAt() moment {
 	h := &k.head.Data
 	switch {
-	case k.rules != nil || k.held || h.Keep == 0 || h.Season.End.IsZero():
+	case k.rules != nil || h.Keep == 0 || h.Season.End.IsZero():
 		return never
 	case h.Pays:
 		return momentOf(h.Season.End.Add(max(h.Keep, defaultKeep)))
@@ -133,9 +133,6 @@ func (v *service) nextRemovals(ctx context.Context, season *Season, indexed bool
 func (k *keeper) deleteBoard(ctx context.Context, _ struct{}) (none struct{}, err error) {
 	if !k.exists() {
 		return none, nil
-	}
-	if k.held {
-		return none, errHeld
 	}
 	if err := k.awaitIdle(ctx); err != nil {
 		return none, err

@@ -20,7 +20,6 @@ type keeper struct {
 	// rules is nil for a board that is not in this node's Config. It gains no scores and no seasons.
 	rules *definition
 	plain bool // see plain.go
-	held  bool // the board keeps version 1; see version1.go
 
 	// head and archive are not loaded while a board of a family has never had a score.
 	head     orm.Doc[head]
@@ -134,15 +133,10 @@ func (k *keeper) restore(ctx context.Context, stored bool) (err error) {
 	return nil
 }
 
-// chooseFormat upgrades a board of version 1 unless the upgrade is held, and starts a missing index.
+// chooseFormat upgrades a board of version 1, and starts a missing index.
 func (k *keeper) chooseFormat() {
 	h := &k.head.Data
-	k.held = h.isVersion1() && k.holdsUpgrade()
-	if k.held {
-		k.plain = true
-		return
-	}
-	if h.isVersion1() || h.Unindexed && !k.plain {
+	if isVersion1 := h.IndexedFrom == 0; isVersion1 || h.Unindexed && !k.plain {
 		h.IndexedFrom, h.Due, h.Planned = h.Season.Number+1, 0, momentOf(k.clock.Due())
 	}
 	h.Unindexed, h.Cursor = k.plain, 0
@@ -176,9 +170,6 @@ func (k *keeper) wake(ctx context.Context, args wakeArgs) (none struct{}, err er
 		}
 	}
 	k.advance(ctx)
-	if err := k.stopAfterHold(ctx); err != nil {
-		return none, err
-	}
 	if args.Await && k.isBusy() {
 		return none, errLoading
 	}

@@ -153,7 +153,6 @@ func (k *keeper) tidy(context.Context) {
 		k.tidyAfter(tidyEvery)
 	case left > 0:
 		k.tidyAfter(left)
-	case k.held: // the scheduler would load it again in each round
 	default:
 		k.Passivate()
 	}

@@ -2,7 +2,7 @@
 
 // The handlers of a board's actor. Generated code would export them.
 //
-// Arguments and replies cross nodes. Add fields only at the end; those of 3cb83bd7 come first.
+// Arguments and replies cross nodes. Add fields only at the end.
 
 package leaderboard
 

@@ -83,8 +83,6 @@ type trial struct {
 	sent    []leaderboard.Score
 	// winners has the rewards that are due, by season.
 	winners map[int64][]int64
-	// held means that the board has format version 1, and therefore no index.
-	held bool
 }
 
 // TestModel compares a board with a model, while its node crashes, it moves, and the database fails in
@@ -295,7 +293,7 @@ func (r *trial) checkPayments() {
 
 func (r *trial) check() {
 	entries := 0
-	if !r.store.noInserts && !r.held {
+	if !r.store.noInserts {
 		defer func() { assert.Equal(r.t, entries, r.store.rows("_player"), "rows of the index") }()
 	}
 	for number, m := range r.seasons {

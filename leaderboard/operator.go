@@ -97,15 +97,6 @@ func (a action) serve(desk *admin.Desk, r *http.Request) (any, error) {
 	return done, err
 }
 
-// removeCommand serves "leaderboard remove BOARD SEASON PLAYER" for the troupe command of 3cb83bd7.
-func (v *service) removeCommand(ctx context.Context, c commands.Call) (string, error) {
-	t, err := removeAction.parse(commands.BoardRequest{Board: c.Args[0], Season: c.Args[1], Player: c.Args[2]})
-	if err != nil {
-		return "", err
-	}
-	return removeEntry(ctx, v.node, t)
-}
-
 func removeEntry(ctx context.Context, from troupe.Caller, t target) (string, error) {
 	removed, err := t.Remove(ctx, from, t.player)
 	if err != nil {

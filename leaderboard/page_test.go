@@ -175,19 +175,6 @@ func TestPageFindsBoardsByPrefix(t *testing.T) {
 	}
 }
 
-// TestRemoveOnServerWithoutPage: a server of 3cb83bd7 has only the route of all commands.
-func TestRemoveOnServerWithoutPage(t *testing.T) {
-	o := startOperated(t)
-	o.submit(board, 1, "")
-	mux := http.NewServeMux()
-	mux.Handle("/_commands/", o.Admin())
-	old := httptest.NewServer(mux)
-	defer old.Close()
-	o.url = old.URL
-	require.Contains(t, o.command(admin.Operate, "remove", "board", "0", "player/1"), "Removed the entry")
-	require.Contains(t, o.command(admin.Operate, "list"), "older version")
-}
-
 func TestGameKeepsItsOwnPage(t *testing.T) {
 	own := server.Part{Name: "own", After: []string{"leaderboard"}, Setup: func(_ context.Context, s *server.Server) error {
 		s.Admin().Mount("leaderboards", http.NotFoundHandler())

@@ -13,7 +13,6 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/clustertime"
-	"github.com/troupe-go/troupe/internal/commands"
 	"github.com/troupe-go/troupe/internal/loglimit"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
@@ -109,7 +108,6 @@ func Part(cfg Config) server.Part {
 			}
 			troupe.Provide(s.Node(), v)
 			s.Share(v)
-			commands.Handle(s, "leaderboard remove", v.removeCommand)
 			return nil
 		},
 		Start: func(_ context.Context, s *server.Server) error {

@@ -42,7 +42,6 @@ type receipts struct {
 	batches          []batchInfo // oldest first
 	// forgotten has the keys of batches that are still stored.
 	forgotten []string
-	fixed     bool // the board has version 1
 	// lastForgotten is the time of the batch that was forgotten last, until warnOfShortMemory has seen it.
 	lastForgotten time.Time
 }
@@ -78,7 +77,6 @@ func loadReceipts(ctx context.Context, db *orm.DB, h *head, hasBatches bool) (r 
 		r.batches = append(r.batches, batchInfo{found.Key, found.Data.Time, found.Data.Receipts, found.Data.Number})
 	}
 	r.current, r.earlier, r.tail = sortReceipts(current), sortReceipts(earlier), slices.Clone(h.Receipts)
-	r.fixed = h.isVersion1()
 	return r, nil
 }
 
@@ -101,11 +99,7 @@ func (r *receipts) add(receipt uint64) {
 
 // collect adds the next rows to a commit, with at most forget removals. It returns the receipts for the head.
 func (r *receipts) collect(w *writes, board Board, clock *clustertime.Clock, forget int) []byte {
-	full := batchReceipts
-	if r.fixed {
-		full = fixedBatchReceipts
-	}
-	if len(r.tail) >= full*receiptBytes {
+	if len(r.tail) >= batchReceipts*receiptBytes {
 		r.writeBatch(w, board, clock)
 	}
 	count := min(len(r.forgotten), forget)
@@ -119,10 +113,6 @@ func (r *receipts) collect(w *writes, board Board, clock *clustertime.Clock, for
 // writeBatch moves the tail into a batch, and forgets old batches.
 func (r *receipts) writeBatch(w *writes, board Board, clock *clustertime.Clock) {
 	if len(r.tail) == 0 {
-		return
-	}
-	if r.fixed {
-		r.writeFixedBatch(w, board, clock)
 		return
 	}
 	for len(r.forgotten) < forgetBatches && r.mayForgetOldest(clock) {

@@ -133,9 +133,6 @@ func (k *keeper) archiveSeason(w *writes, end time.Time) {
 	if entries := int64(t.byRank.size); k.rules != nil && k.rules.Reward != nil && entries > 0 {
 		ended.NextRank, ended.LastRank = 1, min(entries, cmp.Or(k.rules.Winners, entries))
 	}
-	if k.held {
-		ended.Pages, h.Cursor = t.fixedPageCount(), 0
-	}
 	k.archive.Data.Seasons = append(k.archive.Data.Seasons, ended)
 	p := &pastTable{table: t}
 	p.keepFor(forVisit)
@@ -168,7 +165,7 @@ func (k *keeper) beginSeason(number int64, start time.Time) {
 
 // nextDue returns the value for head.Due.
 func (k *keeper) nextDue() moment {
-	if k.held || k.awaitsIndex() {
+	if k.awaitsIndex() {
 		return 0
 	}
 	h, due := &k.head.Data, never

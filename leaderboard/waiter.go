@@ -14,7 +14,7 @@ import (
 
 const waiterKind = kindName + "_waiter"
 
-// A ticket names the commit of a change. It is zero in the replies of 3cb83bd7.
+// A ticket names the commit of a change.
 type ticket struct {
 	Durable bool
 	Waiter  troupe.Ref

@@ -49,8 +49,7 @@ const (
 	eventPartyBroken = 4
 )
 
-// The special values of Event.Seat in an eventAborted. They are no kinds of their own, so that a player on
-// an older node still returns to its queue.
+// The special values of Event.Seat in an eventAborted.
 const (
 	seatRefused   = -2 // the search ends
 	seatRegrouped = -3 // the queue spaces out further attempts, so the player does not pause

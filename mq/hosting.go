@@ -129,9 +129,6 @@ func (q *Queue) settle() (bool, error) {
 		if now.nc == nil {
 			return true, q.connect(site{replicas: cmp.Or(q.cfg.Replicas, replicasOwn), addresses: strings.Join(q.cfg.Servers, ",")})
 		}
-		if q.node.Health().Lease != "" {
-			_, _ = q.sendReport(report{}) // for KnowsParked; without it, the reader only postpones parking
-		}
 		return true, nil
 	}
 	full := q.disk.full()
@@ -242,18 +239,12 @@ const askTime = 2 * time.Second
 
 // ask sends a complete report to the main reader, and returns the layout.
 func (q *Queue) ask() (Layout, error) {
-	self := report{Alone: q.cfg.hasSingleFiles(), Copied: q.copied}
+	self := report{Node: q.node.Name(), Alone: q.cfg.hasSingleFiles(), Copied: q.copied}
 	for _, v := range q.node.Voters() {
 		if v.Voting {
 			self.Voters = append(self.Voters, v.Name)
 		}
 	}
-	return q.sendReport(self)
-}
-
-// sendReport sends this node's report to the reader.
-func (q *Queue) sendReport(self report) (Layout, error) {
-	self.Node, self.KnowsParked, self.KnowsPartitions = q.node.Name(), true, true
 	ctx, cancel := context.WithTimeout(q.ctx, askTime)
 	defer cancel()
 	return troupe.Invoke(ctx, troupe.HandleOf(q.node, mainStream.reader()), whereMethod, self)

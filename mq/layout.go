@@ -46,11 +46,6 @@ type report struct {
 	Alone bool `troupe:"3"`
 	// Copied is the Layout.Cluster to which the node has copied those files.
 	Copied uint64 `troupe:"4"`
-	// KnowsParked: its version reads the parked stream.
-	// Mixed clusters: nodes up to 1.0 read this flag and the next. Release 1.2 may stop sending them.
-	KnowsParked bool `troupe:"5"`
-	// KnowsPartitions: its version sends to partitions, and receives from them.
-	KnowsPartitions bool `troupe:"6"`
 }
 
 // recentReports has the recent reports of the nodes.

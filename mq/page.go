@@ -34,7 +34,7 @@ type Overview struct {
 	Partitions int `json:"partitions"`
 }
 
-// nodeStatus is a node's response to the query "queue". Older versions have one reader, and omit Readers.
+// nodeStatus is a node's response to the query "queue".
 type nodeStatus struct {
 	Status
 	Readers int `json:"readers"`
@@ -116,8 +116,7 @@ func (q *Queue) overview(ctx context.Context) Overview {
 		var there nodeStatus
 		if a.Read(&there) == nil && there.Reader != "" {
 			o.add(there.Status)
-			// Mixed clusters: nodes of 595afab and earlier omit Readers. Release 1.1 may delete the minimum of 1.
-			missing -= max(there.Readers, 1)
+			missing -= there.Readers
 		}
 	}
 	if o.Trouble == "" && missing > 0 {

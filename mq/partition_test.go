@@ -283,11 +283,6 @@ func TestRaiseIsRefused(t *testing.T) {
 		_, err := troupe.DeliverLetters(t.Context(), w.node, partition(8).reader(), nil)
 		require.ErrorContains(t, err, "no such partition")
 	})
-	current, older := troupe.Member{Name: "new", Kinds: []string{kindName, partitionKind}}, troupe.Member{Name: "old", Kinds: []string{kindName}}
-	require.Empty(t, olderVersion(false, []troupe.Member{current, {Name: "gate"}}, nil))
-	require.Contains(t, olderVersion(true, []troupe.Member{current}, nil), "upgrade confirm")
-	require.Contains(t, olderVersion(false, []troupe.Member{current, older}, nil), "node old")
-	require.Contains(t, olderVersion(false, []troupe.Member{current, {Name: "gate"}}, map[string]heard{"gate": {}}), "node gate")
 }
 
 // TestRemindersByPartition: each reader wakes the actors of its own partition, and no others.

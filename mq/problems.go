@@ -89,7 +89,6 @@ var (
 	faultBackup      = fault{what: "messages cannot be copied to the database", remedy: "check the database; messages wait in their senders' outboxes", after: 20 * time.Second}
 	faultRaise       = fault{what: "partitions cannot be raised", remedy: checkServer + "; messages wait in their senders' outboxes", after: 20 * time.Second}
 	faultPartition   = fault{what: "reader of a partition cannot start", remedy: "correct the cause; all nodes need a version with partitions", after: 30 * time.Second}
-	faultOldNode     = fault{what: "a node is too old for partitions", remedy: "upgrade that node; its log blames the configuration, which is correct"}
 	faultRestore     = fault{
 		what: "messages lost by a database restore", lasts: 24 * time.Hour, needsAck: true, isLoss: true,
 		remedy: "ask external programs to send that period again; raise mq.Config.KeepHistory and MaxBytes to cover the age of your backups",

@@ -38,16 +38,13 @@ const raiseTime = 2 * time.Minute
 // 2, 4, 8, 16 or 32. It cannot be lowered again, and versions without partitions can no longer use the
 // queue. Messages wait in their outboxes for a few seconds. Operators use the command "queue partitions".
 //
-// It fails with ErrConfig for another count, and with troupe.ErrVersion while an upgrade is held or a
-// node runs a version without partitions. It blocks until the raise is complete, and does nothing if
+// It fails with ErrConfig for another count, and with troupe.ErrVersion while an upgrade is held.
+// It blocks until the raise is complete, and does nothing if
 // there are count partitions. It waits up to two minutes for busy or unavailable servers. After other errors
 // the raise may still complete; another call continues it.
 func (q *Queue) RaisePartitions(ctx context.Context, count int) error {
 	if count < 1 || count > maxPartitions || count&(count-1) != 0 {
 		return fmt.Errorf("%w: %d partitions: want 2, 4, 8, 16 or 32", ErrConfig, count)
-	}
-	if why := olderVersion(false, q.node.Members(), nil); why != "" { // the reader may run there
-		return fmt.Errorf("%w: %s", troupe.ErrVersion, why)
 	}
 	if err := q.beginRaise(ctx, count); err != nil {
 		return err
@@ -118,7 +115,7 @@ func (q *Queue) raiseCommand(ctx context.Context, c commands.Call) (string, erro
 type raiseRefusal struct {
 	Config  string `troupe:"1"`
 	Version string `troupe:"2"`
-	// Temporary asks the caller to repeat the call. Config has the cause, which older versions report.
+	// Temporary asks the caller to repeat the call. Config has the cause.
 	Temporary bool `troupe:"3"`
 }
 
@@ -163,8 +160,8 @@ func (r *reader) raise(ctx context.Context, count int) (raiseRefusal, error) {
 	case count != r.preparing.to && time.Since(r.preparing.stepped) < askTime: // each would delete the other's streams
 		return notYet("a raise to %d partitions is being prepared", r.preparing.to), nil
 	}
-	if why := olderVersion(r.Node().UpgradeHeld(), r.Node().Members(), r.heard); why != "" {
-		return raiseRefusal{Version: why}, nil
+	if r.Node().UpgradeHeld() {
+		return raiseRefusal{Version: `the upgrade is held, and a raise prevents a rollback; run "upgrade confirm" first`}, nil
 	}
 	if count != r.preparing.to {
 		r.preparing = preparation{from: raises.count(), to: count}
@@ -200,24 +197,6 @@ func (r *reader) interruptRaise(ctx context.Context, cause error) (raiseRefusal,
 		cause = errors.Join(cause, r.reading.q.deleteUnused(ctx, p.from, 0, time.Now().Add(raiseTime)))
 	}
 	return raiseRefusal{}, fmt.Errorf("the partitions were not raised: %w", cause)
-}
-
-// olderVersion returns why the cluster may still run a version without partitions, or "".
-//
-// Mixed clusters: for nodes of 595afab and earlier. Release 1.1 may delete the loop over the members.
-func olderVersion(held bool, members []troupe.Member, reports map[string]heard) string {
-	for _, m := range members {
-		h, told := reports[m.Name]
-		reportsOlder := told && !h.KnowsPartitions
-		lacksKind := slices.Contains(m.Kinds, kindName) && !slices.Contains(m.Kinds, partitionKind)
-		if reportsOlder || lacksKind {
-			return fmt.Sprintf("node %s runs a version without partitions; upgrade it first", m.Name)
-		}
-	}
-	if held {
-		return `the upgrade is held, and a raise prevents a rollback; run "upgrade confirm" first`
-	}
-	return ""
 }
 
 // takeEnds appends a barrier to each partition of count, and returns the
@@ -258,10 +237,6 @@ func (r *reading) maintainPartitions() {
 		raises, err := q.currentRaises(r.ctx)
 		if err != nil {
 			continue // package orm reports the database
-		}
-		// Mixed clusters: for nodes of 595afab and earlier. Release 1.1 may delete this check and faultOldNode.
-		if why := olderVersion(false, q.node.Members(), nil); why != "" && raises.count() > 1 {
-			q.problems.report(faultOldNode, errors.New(why))
 		}
 		err = eachAtOnce(raises.partitions()[1:], func(p partition) error {
 			ctx, cancel := context.WithTimeout(r.ctx, askTime)

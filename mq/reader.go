@@ -144,7 +144,6 @@ func (r *reader) OnActivate(ctx context.Context) error {
 	q.done.Go(r.reading.run)
 	_, err := r.Every(noteEvery, func(context.Context) {
 		r.note()
-		r.reading.mayPark.Store(p != mainStream || r.allKnowParked())
 		if p != mainStream && r.placement.shouldMove(p, r.Node().Name(), readerHosts(r.Node())) {
 			r.Passivate()
 		}
@@ -157,16 +156,6 @@ func (r *reader) note() {
 	h := r.reading.note(&r.doc.Data)
 	r.pause.Data = h.pauseRecord(&r.doc.Data)
 	r.pause.Data.Late, r.pause.Data.Floor = r.reading.deadReceivers.get(), uint64(r.reading.programUse())
-}
-
-// allKnowParked reports whether every node that could become the reader knows the parked stream. An
-// older one would skip the messages in it.
-//
-// Mixed clusters: for nodes of b20e2b3 and earlier. Release 1.1 may delete it.
-func (r *reader) allKnowParked() bool {
-	return !slices.ContainsFunc(r.Node().Members(), func(m troupe.Member) bool {
-		return m.Name != r.Node().Name() && slices.Contains(m.Kinds, kindName) && !r.heard[m.Name].KnowsParked
-	})
 }
 
 // OnDeactivate stops the reading, and copies its final offsets into the

@@ -29,9 +29,7 @@ type reading struct {
 	stop  context.CancelFunc
 	ended chan struct{}
 	save  func(context.Context) error // reader.saveNow
-	// mayPark: every node that could become the reader knows the parked stream.
-	mayPark atomic.Bool
-	past    readLog // only delivery.retain uses it, and never concurrently
+	past  readLog                     // only delivery.retain uses it, and never concurrently
 	// hasRaises: the main reader's document lists a raise.
 	hasRaises atomic.Bool
 	// earlier is nil for the main stream, and until the readers of all earlier streams have answered.

@@ -179,7 +179,7 @@ func (p *purge) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	chunkBytes, mayPark := s.maxChunkBytes(), d.r.mayPark.Load()
+	chunkBytes := s.maxChunkBytes()
 	var stopped error
 	err = s.scan(ctx, s.messages, jetstream.ConsumerConfig{OptStartSeq: p.span.first}, p.until, func(m *jetstream.RawStreamMsg) error {
 		if size := len(m.Subject) + len(m.Data) + recordBytes; p.bytes+size > chunkBytes {
@@ -201,8 +201,6 @@ func (p *purge) run(ctx context.Context) error {
 			case open && l.Invalid != "":
 				d.pending.done(l.To, r.Seq)
 				d.drop(&l)
-			case open && !mayPark:
-				return errStop
 			}
 			if l.Invalid == "" {
 				p.records, p.bytes = append(p.records, r), p.bytes+r.chunkBytes()

@@ -21,7 +21,7 @@ import (
 )
 
 // headerKept marks the messages of a sender whose row stays after Doc.Delete, until the readers have saved offsets beyond them.
-// Mixed clusters: without it, a missing outbox proves nothing.
+// Stored messages of earlier releases lack it, and then a missing outbox proves nothing.
 const headerKept = "Troupe-Kept"
 
 // firstUnread returns the first message beyond a reader's saved offset.
@@ -111,7 +111,7 @@ func (q *Queue) awaitReader(ctx context.Context, s *stream) error {
 	defer cancel()
 	for !checked.Load() {
 		response, err := troupe.Invoke(ctx, troupe.HandleOf(q.node, mainStream.reader()), backlogMethod, backlogQuery{})
-		cannotAsk := errors.Is(err, troupe.ErrUnknownMethod) || errors.Is(err, troupe.ErrAccess) // an older reader, or a gateway-only node
+		cannotAsk := errors.Is(err, troupe.ErrAccess) // a gateway-only node
 		switch {
 		case response.Complete, cannotAsk:
 			q.noteChecked()

@@ -295,7 +295,7 @@ func (u *unit) Activated() {
 	}
 	v.pretends = false
 	u.keepIfChanged()
-	assigned := func(b *binding) bool { return b.stale || !b.typ.compare.Equal(b.live, b.shadow) }
+	assigned := func(b *binding) bool { return b.stale || !b.typ.plan.Equal(b.live, b.shadow) }
 	if v.resubscribes() && len(v.held) == 0 && !slices.ContainsFunc(u.docs, assigned) {
 		v.keep() // there is nothing to discard, and the actor may be in use without being stored
 	}

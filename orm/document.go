@@ -292,7 +292,7 @@ func (db *DB) load(ctx context.Context, typ *Type, owner Owner, key string, live
 	b.exists, b.stale = true, row.Schema < typ.version
 	b.tombstone = typ.isTombstone(live)
 	b.unused = isUnused(&row, b.tombstone)
-	typ.compare.Copy(b.shadow, live)
+	typ.plan.Copy(b.shadow, live)
 	return b, nil
 }
 
@@ -450,8 +450,6 @@ func (d *docCore) Watch(w shadow.Watcher) (shadow.Subject, error) {
 		return shadow.Subject{}, ErrNotLoaded
 	case d.doc.watcher != nil:
 		return shadow.Subject{}, fmt.Errorf("%w: %s is already used by another view", ErrConfig, d.doc.typ.name)
-	case d.doc.typ.compare != comparer(d.doc.typ.plan):
-		return shadow.Subject{}, fmt.Errorf("%w: %s has a custom comparer, so a view cannot use it", ErrConfig, d.doc.typ.name)
 	}
 	b, u := d.doc, d.unit
 	b.watcher = w

@@ -295,7 +295,7 @@ func (db *DB) readFence(ctx context.Context, owner Owner, typ *Type, key string,
 // "Missing" is one more state for the compare-and-set (O1), and a row that had a document never returns to it (O6).
 // If the fence creates the row, no other owner has stored a document since the read. The wait for the disk is only moved: the
 // owner writes nothing before Install has returned, so a database crash cannot lose the row of an owner
-// that has a write in flight. LoadFence of an older version either precedes the fence, which then fails, or
+// that has a write in flight. Another owner's LoadFence either precedes the fence, which then fails, or
 // replaces it.
 //
 // In a cluster, LoadFence does not have to wait for the disk. A late fence could also end the next owner

@@ -44,8 +44,6 @@ type Fences struct {
 	Newest Fence
 	// Clustered is the number of rows that carry the fence of a cluster.
 	Clustered int64
-
-	sum uint64
 }
 
 // Fences reads the token of every document of the DB's types. It blocks.
@@ -58,7 +56,6 @@ func (db *DB) Fences(ctx context.Context) (f Fences, err error) {
 			if row.Token.Generation > 0 {
 				f.Clustered++
 			}
-			f.sum = (f.sum*31+row.Token.Epoch)*31 + row.Token.Seq
 		}
 		return nil
 	})

@@ -319,13 +319,10 @@ func (p *participant) noteHistory() {
 }
 
 // appendHistory adds the pending entries of a document to the writes of a transaction (H4), and
-// returns their number. If an older node may commit it, they stay pending for the next save.
+// returns their number.
 func (p *participant) appendHistory(encoded []byte, b *binding) ([]byte, int) {
 	r := b.history
 	if r == nil || len(r.pending) == 0 {
-		return encoded, 0
-	}
-	if source := p.unit.history.source; source != nil && source.OlderMembers() {
 		return encoded, 0
 	}
 	inserts, _ := r.appendInserts(nil, b.token)

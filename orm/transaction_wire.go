@@ -25,8 +25,7 @@ func appendTable(b []byte, t *Table) []byte {
 	return b
 }
 
-// modeBit is where a write's mode begins in the number of its schema. Older nodes refuse such a
-// number as malformed, so they never mistake an insert for an update.
+// modeBit is where a write's mode begins in the number of its schema.
 const modeBit = 32
 
 func appendWrite(b []byte, w *Write) []byte {

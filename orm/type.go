@@ -11,7 +11,6 @@ import (
 	"time"
 	"unsafe"
 
-	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/shadow"
 	"github.com/troupe-go/troupe/orm/internal/codec"
 )
@@ -27,16 +26,13 @@ type Type struct {
 	shortLived bool
 	// flushEvery is set by FlushEvery, and 0 otherwise.
 	flushEvery time.Duration
-	// versioned means that the documents implement private.Versioned.
-	versioned bool
 
 	plan    *shadow.Plan
 	codec   *codec.Codec
 	table   *Table
 	indexes []indexField
 	marked  []markedField
-	records *Table // nil unless there are marked fields
-	compare comparer
+	records *Table       // nil unless there are marked fields
 	size    atomic.Int64 // of the last encoded document; sizes the next buffer
 
 	// For upgrades: the plan of Outbox, and the stored names that lead to the type's own, if any.
@@ -56,40 +52,6 @@ type TypeOption func(*Type)
 // no new version, and neither does a rename or removal that a tag declares; see Document.
 // Defaults to 1.
 func Version(n int) TypeOption { return func(t *Type) { t.version = n } }
-
-// Comparer detects changes of a T. The default is compiled from the type at registration. A code
-// generator may provide a faster one.
-type Comparer[T any] interface {
-	// Equal reports whether live and shadow would be stored the same way.
-	Equal(live, shadow *T) bool
-	// Copy makes shadow a deep copy of live and may reuse shadow's memory.
-	Copy(shadow, live *T)
-}
-
-// WithComparer replaces the compiled comparer. T must be the document's type.
-func WithComparer[T any](c Comparer[T]) TypeOption {
-	return func(t *Type) {
-		if t.goType != reflect.TypeFor[T]() {
-			t.fail(fmt.Errorf("%w: %s: comparer is for %v", ErrConfig, t.name, reflect.TypeFor[T]()))
-			return
-		}
-		t.compare = typedComparer[T]{c}
-	}
-}
-
-// comparer is Comparer without the type parameter. A *shadow.Plan is one.
-type comparer interface {
-	Equal(live, shadow unsafe.Pointer) bool
-	Copy(shadow, live unsafe.Pointer)
-}
-
-type typedComparer[T any] struct{ typed Comparer[T] }
-
-func (c typedComparer[T]) Equal(live, shadow unsafe.Pointer) bool {
-	return c.typed.Equal((*T)(live), (*T)(shadow))
-}
-
-func (c typedComparer[T]) Copy(shadow, live unsafe.Pointer) { c.typed.Copy((*T)(shadow), (*T)(live)) }
 
 // compilePlan returns the plan of a struct type. name is the document type's
 // name in error texts.
@@ -128,8 +90,6 @@ func newType(name string, goType reflect.Type, options []TypeOption) *Type {
 		t.fail(err)
 		return t
 	}
-	t.versioned = reflect.PointerTo(goType).Implements(reflect.TypeFor[private.Versioned]())
-	t.compare = t.plan
 	t.outboxPath = outboxPathOf(t.plan)
 	t.outboxPlan, err = compilePlan(name, reflect.TypeFor[Outbox]())
 	t.fail(err)
@@ -173,14 +133,6 @@ func (t *Type) validate() error {
 		}
 	}
 	return nil
-}
-
-// versionOf returns the version with which the document at ptr is saved.
-func (t *Type) versionOf(ptr unsafe.Pointer) int {
-	if !t.versioned {
-		return t.version
-	}
-	return int(reflect.NewAt(t.goType, ptr).Interface().(private.Versioned).StoredVersion())
 }
 
 // encode returns the document at ptr in its stored form.

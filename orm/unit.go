@@ -135,7 +135,7 @@ func (b *binding) changed() bool {
 	if b.visit.Provisional() && !b.exists && !b.hasFallbackMail {
 		return false
 	}
-	return b.stale || b.history.hasUnsent() || !b.typ.compare.Equal(b.content(), b.shadow)
+	return b.stale || b.history.hasUnsent() || !b.typ.plan.Equal(b.content(), b.shadow)
 }
 
 // absent reports whether the document does not exist, and nothing is about to create it.
@@ -334,7 +334,7 @@ func (b *binding) markSent(data []byte) {
 		b.watcher.Look()
 	}
 	content := b.content()
-	b.typ.compare.Copy(b.shadow, content)
+	b.typ.plan.Copy(b.shadow, content)
 	if b.stored != nil {
 		b.stored = data
 	}
@@ -400,14 +400,14 @@ func (db *DB) prepare(b *binding) (Write, error) {
 			ErrTooLarge, b.typ.name, b.key, len(w.Data), db.cfg.MaxDocBytes)
 	}
 	db.checkSharing(b)
-	w.Schema, w.Index = b.typ.versionOf(content), b.typ.index(content)
+	w.Schema, w.Index = b.typ.version, b.typ.index(content)
 	b.markIfUnused(&w)
 	return w, nil
 }
 
 // isZero reports whether the document at ptr has its zero value.
 func (t *Type) isZero(ptr unsafe.Pointer) bool {
-	return t.compare.Equal(ptr, t.newShadow())
+	return t.plan.Equal(ptr, t.newShadow())
 }
 
 // newShadow returns a shadow of the zero document.
@@ -554,7 +554,7 @@ func (u *unit) InstanceEnded() {
 	if u.mail != nil {
 		u.mail.close()
 	}
-	u.removeUnusedRows() // after a failed OnActivate, for example
+	u.removeUnusedRows()
 	u.docs = nil
 	u.end()
 }

@@ -6,9 +6,9 @@
 // A row is unused if it has never held a document or a history entry. Only the row can tell that to a later owner:
 //
 //   - Without data, it has Schema 0. The deletion of a document stores the version of its type.
-//   - As a tombstone, its data ends with unusedMark. A member in the Outbox would make the first releases refuse the row.
+//   - As a tombstone, its data ends with unusedMark.
 //
-// Older versions write neither form, so the rows that they have written stay.
+// Rows of earlier releases have neither form, so they stay.
 
 package orm
 
@@ -22,10 +22,8 @@ import (
 )
 
 const (
-	// unusedMark is white space, which all versions ignore after a document.
+	// unusedMark is white space, which the decoder ignores after a document.
 	unusedMark = '\n'
-	// removalWait limits how long a deactivation waits for the removal, which continues afterward.
-	removalWait = time.Second
 	// removalTimeout limits each of the removalAttempts for up to purgePage rows.
 	removalTimeout  = 5 * time.Second
 	removalAttempts = 3
@@ -75,29 +73,12 @@ func (db *DB) mayBeUnknown(owner Owner) bool {
 	return u == nil || !u.belongsTo(owner) || !slices.ContainsFunc(u.docs, (*binding).isInUse)
 }
 
-// Leave implements wakeup.Leaver. In a cluster it waits for the removal, because the next owner can have an older
-// version. That version defers the fence of an empty row, and would end at its first save if the row were gone.
-func (u *unit) Leave(ctx context.Context) {
-	removed := u.removeUnusedRows()
-	if removed == nil || u.owner.Fence().Generation == 0 || u.db.checkNoOutage() != nil {
-		return
+// removeUnusedRows starts the removal for an owner that writes nothing more. An owner with a document keeps
+// all of its rows, or else each of its activations would have to create the empty ones again.
+func (u *unit) removeUnusedRows() {
+	if u.db.purger != nil && len(u.docs) > 0 && !slices.ContainsFunc(u.docs, (*binding).isInUse) {
+		u.db.removals.add(u.db, u.docs)
 	}
-	ctx, cancel := context.WithTimeout(ctx, removalWait)
-	defer cancel()
-	await(ctx, removed)
-}
-
-// removeUnusedRows starts the removal for an owner that writes nothing more. It returns a channel that is closed
-// afterward, or nil if there is nothing to remove. An owner with a document keeps all of its rows, or else each of its
-// activations would have to create the empty ones again.
-func (u *unit) removeUnusedRows() <-chan struct{} {
-	if u.db.purger == nil || len(u.docs) == 0 || slices.ContainsFunc(u.docs, (*binding).isInUse) {
-		return nil
-	}
-	for _, b := range u.docs {
-		b.unused = false // InstanceEnded follows Leave
-	}
-	return u.db.removals.add(u.db, u.docs)
 }
 
 // removals collects unused rows while one goroutine removes the earlier ones. It is safe for concurrent use.
@@ -114,14 +95,14 @@ type removal struct {
 	done   chan struct{}
 }
 
-// add returns a channel that is closed when the rows are removed or given up. It returns nil if db is closed.
-func (r *removals) add(db *DB, docs []*binding) <-chan struct{} {
+// add does nothing if db is closed.
+func (r *removals) add(db *DB, docs []*binding) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.waiting == nil {
 		hasGoroutine := r.running != nil || db.goUnlessClosed(db.runRemovals)
 		if !hasGoroutine {
-			return nil
+			return
 		}
 		r.waiting = &removal{rows: make(map[*Table][]Row), done: make(chan struct{})}
 	}
@@ -132,7 +113,6 @@ func (r *removals) add(db *DB, docs []*binding) <-chan struct{} {
 			batch.fences = append(batch.fences, b.install)
 		}
 	}
-	return batch.done
 }
 
 // next starts the waiting batch. It returns nil if there is none, and the goroutine must end.

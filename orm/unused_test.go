@@ -256,34 +256,3 @@ func TestUnsavedDocumentWithHistoryKeepsItsRow(t *testing.T) {
 		require.Len(t, store.Tokens("ledger"), 1, "the token orders the entries of the second owner")
 	})
 }
-
-// The next owner may have an older version, which would defer its fence.
-func TestDeactivationInAClusterWaitsForTheRemoval(t *testing.T) {
-	for delay, wantRows := range map[time.Duration]int{100 * time.Millisecond: 0, 3 * time.Second: 1} {
-		synctest.Test(t, func(t *testing.T) {
-			store := newSlowPurge(delay)
-			db := openDB(t, store, orm.Config{Types: []*orm.Type{orm.Document[donorData]("donor")}, Logger: slog.New(slog.DiscardHandler)})
-			c := troupetest.Start(t, troupetest.Config{
-				Nodes: 2, Voters: 1,
-				Kinds: func(int) []troupe.Kind { return []troupe.Kind{troupe.Virtual[donor]("donor")} },
-				Setup: func(_ int, n *troupe.Node) { troupe.Provide(n, db) },
-			})
-			refund := func() {
-				_, err := troupe.Invoke(t.Context(), donorOf(c.Node(0), 1), donorRefund, donation{})
-				require.ErrorIs(t, err, troupe.ErrNoActor)
-			}
-			refund()
-			rowsAtNextLoad := -1
-			store.memory.OnLoad = func(context.Context, string) error {
-				if rowsAtNextLoad < 0 {
-					rowsAtNextLoad = len(store.memory.Tokens("donor"))
-				}
-				return nil
-			}
-			refund()
-			require.Equal(t, wantRows, rowsAtNextLoad, "the wait ends after a second")
-			time.Sleep(time.Minute)
-			require.Empty(t, store.memory.Tokens("donor"))
-		})
-	}
-}

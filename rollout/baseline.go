@@ -4,18 +4,15 @@ package rollout
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
 
-	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 )
 
-// doBaseline marks an entry of record.Acts that Status leaves out. Baselines have no field, because
-// older nodes refuse a record with a field that they do not know.
+// doBaseline marks an entry of record.Acts that Status leaves out.
 const doBaseline = "baseline"
 
 type privateHolder = private.Holder[private.Set]
@@ -27,10 +24,7 @@ func (p privateSet) AddBaseline(ctx context.Context, id string) error {
 	if id == "" || len(id) > idDigits {
 		return fmt.Errorf("%w: %.40q is not the ID of a version", ErrConfig, id)
 	}
-	if err := p.set.ask(ctx, "AddBaseline", nil, id); !errors.Is(err, troupe.ErrUnknownMethod) { // during a rolling upgrade
-		return err
-	}
-	return nil
+	return p.set.ask(ctx, "AddBaseline", nil, id)
 }
 
 // Baselines returns the [ID] of each set of built-in files that the applied versions take into account.
@@ -39,7 +33,7 @@ func (p privateSet) AddBaseline(ctx context.Context, id string) error {
 func (s *Set) Baselines(ctx context.Context) ([]string, error) {
 	var ids []string
 	err := s.ask(ctx, "Baselines", &ids)
-	if err == nil || s.db == nil && errors.Is(err, troupe.ErrUnknownMethod) {
+	if err == nil {
 		return ids, nil
 	}
 	if s.db == nil {

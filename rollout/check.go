@@ -52,8 +52,8 @@ func (h *herald) Return(ctx context.Context, set, id string) (ready, error) {
 	return ready{Joined: true}.after(err)
 }
 
-// checkReturn asks all nodes whether they can go back to a version. Nodes that do not respond, or
-// are too old to have this check, do not block a rollback.
+// checkReturn asks all nodes whether they can go back to a version. Nodes that do not respond
+// do not block a rollback.
 func (s *Set) checkReturn(ctx context.Context, id string) error {
 	if s.hooks.check == nil {
 		return nil
@@ -61,7 +61,7 @@ func (s *Set) checkReturn(ctx context.Context, id string) error {
 	refused := each(ctx, s.node, readyTime, func(ctx context.Context, node string, to troupe.Ref) string {
 		var r ready
 		err := troupe.CallFrom(ctx, s.node, to, "Return", &r, s.name, id)
-		if err != nil && !errors.Is(err, troupe.ErrUnknownKind) && !errors.Is(err, troupe.ErrUnknownMethod) {
+		if err != nil && !errors.Is(err, troupe.ErrUnknownKind) {
 			s.node.Logger().Warn("rollout: node did not check the previous version", "set", s.name, "node", node, "err", err)
 		}
 		if r.Refused == "" || r.Other {

@@ -574,7 +574,7 @@ func readParts(ctx context.Context, db *orm.DB, set, id string) ([]byte, error) 
 }
 
 // herald is a node's agent for this package. It receives change notifications, and serves the requests of Apply
-// and Undo. Keep its name: released versions of package hotfix look for (*herald).Follow in stack traces.
+// and Undo. Keep its name: package hotfix looks for (*herald).Follow in stack traces.
 type herald struct{ troupe.Actor }
 
 // heralds is the size of the pool. Herald 0 subscribes to notifications, and the others serve

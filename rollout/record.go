@@ -289,8 +289,7 @@ func (r record) spread(nodes []joined, settled func(node string) bool, now time.
 const probation = time.Minute
 
 // proof is the entry of Taken which says that Base has run on all nodes for a minute, so that
-// crashes no longer count against it. It is not a field, because older nodes refuse a record with
-// a field that they do not know. They ignore this entry, which names no node and no version.
+// crashes no longer count against it. It names no node and no version.
 func (r *record) proof() taken { return taken{Issue: deployment{Act: r.Base.Act}, Died: true} }
 
 func (r *record) proven() bool { return slices.Contains(r.Taken, r.proof()) }

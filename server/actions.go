@@ -14,7 +14,6 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
-	"github.com/troupe-go/troupe/internal/adminclient"
 	"github.com/troupe-go/troupe/internal/commands"
 	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/typed"
@@ -184,27 +183,16 @@ func (s *Server) onVoter(ctx context.Context, r commands.Request) (outcome strin
 	case cc.Voter:
 		return s.runAsVoter(ctx, r)
 	}
-	var voters []string
+	var voter string
 	for _, v := range quorum.Voters {
-		if v.State == troupe.VoterVoting && v.Leader {
-			voters = slices.Insert(voters, 0, v.Name)
-		} else if v.State == troupe.VoterVoting {
-			voters = append(voters, v.Name)
+		if v.State == troupe.VoterVoting && (voter == "" || v.Leader) {
+			voter = v.Name
 		}
 	}
-	for _, voter := range voters {
-		err := s.desk.AskNode(ctx, voter, voterQuery, r, &outcome)
-		if err == nil {
-			return outcome, nil
-		}
-		if !adminclient.IsUnknownQuery(err) {
-			return "", fmt.Errorf("on the voter %s: %w", voter, err)
-		}
+	if err := s.desk.AskNode(ctx, voter, voterQuery, r, &outcome); err != nil {
+		return "", fmt.Errorf("on the voter %s: %w", voter, err)
 	}
-	if r.Command == "upgrade hold" { // voters that lack the command accept the hold from any node
-		return s.runAsVoter(ctx, r)
-	}
-	return "", fmt.Errorf("%w: no voter runs a version with this command; upgrade a voter first", troupe.ErrVersion)
+	return outcome, nil
 }
 
 func (s *Server) runAsVoter(ctx context.Context, r commands.Request) (outcome string, err error) {

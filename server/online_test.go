@@ -112,26 +112,6 @@ func TestRepeatedCommandsChangeNothing(t *testing.T) {
 	})
 }
 
-func TestUpgradeHoldSkipsOlderVoters(t *testing.T) {
-	inDevCluster(t, func(t *testing.T, c *troupetest.Cluster) {
-		downgrade := func(i int) {
-			c.Server(i).Admin().Answer("server.voter-command", func(context.Context, admin.Question) (any, error) {
-				return nil, errors.New("unknown admin query; the node may run a different version")
-			})
-		}
-		for i, v := range c.Node(3).Quorum().Voters {
-			if v.Leader {
-				downgrade(i)
-			}
-		}
-		require.Contains(t, askAdmin(c.Server(3), "_commands/run", `{"command":"upgrade hold"}`), "stays active")
-		for i := range 3 {
-			downgrade(i)
-		}
-		require.Contains(t, askAdmin(c.Server(3), "_commands/run", `{"command":"upgrade confirm"}`), "upgrade a voter first")
-	})
-}
-
 func TestCheckRestart(t *testing.T) {
 	testlevel.Landing(t, "a simulation")
 	inDevCluster(t, func(t *testing.T, c *troupetest.Cluster) {

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/cluster/metastore"
@@ -62,15 +61,7 @@ func (s *Server) quietDatabase(ctx context.Context, accept func(identity.Record)
 	if err != nil || s.db == nil {
 		return u, cmp.Or(refusal, err)
 	}
-	before, err := s.db.Fences(ctx)
-	if err != nil {
-		return u, err
-	}
-	time.Sleep(identity.Quiet) // older versions write no heartbeats
 	u.Fences, err = s.db.Fences(ctx)
-	if err == nil && u.Fences != before {
-		err = fmt.Errorf("a running server is writing to the database %s; check -db, or stop all nodes first", s.database)
-	}
 	return u, err
 }
 
@@ -277,7 +268,7 @@ func (s *Server) newGeneration(ctx context.Context, r metastore.Recovery, keep f
 	if s.db != nil {
 		err := identity.Reserve(ctx, identity.Of(s.db), cc.Name, name, generation+1)
 		if err == nil {
-			err = s.db.NoteGeneration(ctx, generation+1) // for older versions
+			err = s.db.NoteGeneration(ctx, generation+1)
 		}
 		if err != nil {
 			return "", fmt.Errorf("%w; run the command again on this node, and not on another", err)

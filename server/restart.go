@@ -15,7 +15,6 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
-	"github.com/troupe-go/troupe/internal/adminclient"
 	"github.com/troupe-go/troupe/internal/commands"
 )
 
@@ -83,8 +82,8 @@ func (s *Server) checkNodes(ctx context.Context) (reasons []string) {
 		}
 		queries.Go(func() {
 			err := s.desk.AskNode(ctx, m.Name, restartQuery, nil, new(any))
-			// An older version, or a node without an admin server, has at least responded.
-			if err != nil && !adminclient.IsUnknownQuery(err) && !errors.Is(err, troupe.ErrUnknownKind) {
+			// A node without an admin server has at least responded.
+			if err != nil && !errors.Is(err, troupe.ErrUnknownKind) {
 				reasons[i] = m.Name + ": " + err.Error()
 			}
 		})

@@ -121,9 +121,9 @@ type Config struct {
 // Versions is a range of versions of the protocol between nodes.
 type Versions struct{ Min, Max uint16 }
 
-// BuildVersions returns the protocol versions that this library supports: its own and, if there
-// is one, the previous version.
-func BuildVersions() Versions { return Versions{Min: 1, Max: 1} }
+// BuildVersions returns the protocol versions that this release speaks. Nodes of versions 1 and 2
+// cannot share a cluster with it.
+func BuildVersions() Versions { return Versions{Min: 3, Max: 3} }
 
 // RefuseSecond is the default of Config.Admit: a node ID belongs to the connected incarnation
 // until its connection ends.

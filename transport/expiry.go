@@ -50,7 +50,7 @@ func earlier(a, b time.Time) time.Time {
 }
 
 // expiryOf returns when a connection that has just been authenticated must end, or zero without
-// certificates. This node's certificate counts too, because peers of older versions keep streams open.
+// certificates. This node's certificate counts too.
 func (e *Endpoint) expiryOf(nc net.Conn) time.Time {
 	tc, ok := nc.(*tls.Conn)
 	if !ok || e.cfg.Credentials == nil {

@@ -79,7 +79,8 @@ type confirm struct {
 func (v Versions) negotiate(dialer Versions) (uint16, error) {
 	common := min(dialer.Max, v.Max)
 	if dialer.Min > dialer.Max || common < dialer.Min || common < v.Min {
-		return 0, fmt.Errorf("%w: the dialer supports %d to %d, the acceptor %d to %d",
+		return 0, fmt.Errorf("%w: the dialer supports %d to %d, the acceptor %d to %d; "+
+			"these releases of troupe cannot run in one cluster",
 			ErrVersion, dialer.Min, dialer.Max, v.Min, v.Max)
 	}
 	return common, nil

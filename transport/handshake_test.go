@@ -15,7 +15,7 @@ import (
 
 func testHello() hello {
 	return hello{
-		versions: Versions{1, 1}, service: "rpc", lane: LaneBulk,
+		versions: BuildVersions(), service: "rpc", lane: LaneBulk,
 		self:     Peer{NodeID: "n1", Incarnation: 7, ClusterID: "c", Roles: []string{"a", "b"}, Addr: "x:1"},
 		wantNode: "n2", wantIncarnation: 9, connID: nonce{1, 2}, maxFrame: 1 << 20,
 	}
@@ -49,7 +49,7 @@ func TestHandshakeRoundTrip(t *testing.T) {
 	if got, err := BuildVersions().parseHello(h.bytes()); err != nil || !reflect.DeepEqual(got, h) {
 		t.Errorf("hello: got %+v, %v", got, err)
 	}
-	w := welcome{version: 1, self: h.self, connID: nonce{3}, nonce: nonce{4}, maxFrame: 1 << 20}
+	w := welcome{version: BuildVersions().Max, self: h.self, connID: nonce{3}, nonce: nonce{4}, maxFrame: 1 << 20}
 	if got, err := BuildVersions().parseWelcome(w.bytes()); err != nil || !reflect.DeepEqual(got, w) {
 		t.Errorf("welcome: got %+v, %v", got, err)
 	}
@@ -60,11 +60,11 @@ func TestHandshakeRoundTrip(t *testing.T) {
 	if _, err := BuildVersions().parseHello(append(h.bytes(), 1)); !errors.Is(err, ErrMalformed) {
 		t.Errorf("left over: %v", err)
 	}
-	h.versions.Max = 2
+	h.versions.Max++
 	if _, err := BuildVersions().parseHello(append(h.bytes(), 1)); err != nil {
 		t.Errorf("fields of a newer version: %v", err)
 	}
-	h.versions.Min = 2
+	h.versions.Min = h.versions.Max
 	if _, err := BuildVersions().parseHello(h.bytes()); !errors.Is(err, ErrVersion) {
 		t.Errorf("only newer versions: %v", err)
 	}
@@ -325,7 +325,7 @@ func TestIdleIsPinged(t *testing.T) {
 func FuzzHandshake(f *testing.F) {
 	h := testHello()
 	f.Add(appendMessage([]byte(magic), msgHello, h.bytes()))
-	w := welcome{version: 1, self: h.self, maxFrame: 1 << 20}
+	w := welcome{version: BuildVersions().Max, self: h.self, maxFrame: 1 << 20}
 	f.Add(appendMessage(nil, msgWelcome, w.bytes()))
 	f.Add(appendRefuse(nil, ErrWrongCluster))
 	f.Fuzz(func(t *testing.T, b []byte) {

@@ -150,8 +150,8 @@ func run(ctx context.Context, o options, out, errOut io.Writer) error {
 		return err
 	}
 	if !o.json {
-		fmt.Fprintf(out, "\n  Game:     %s\n  Console:  %s\n  %d nodes, %d bots. Press Ctrl-C to stop. GM token: %s\n\n",
-			s.URL(), s.ConsoleURL(), o.nodes, o.bots, s.GMToken()) //nolint:staticcheck // scripts for the deprecated routes read it here
+		fmt.Fprintf(out, "\n  Game:     %s\n  Console:  %s\n  %d nodes, %d bots. Press Ctrl-C to stop.\n\n",
+			s.URL(), s.ConsoleURL(), o.nodes, o.bots)
 	}
 	fleet := startBots(s, o, log)
 	begin := time.Now()

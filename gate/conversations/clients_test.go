@@ -22,7 +22,7 @@ type build struct {
 	err error
 }
 
-var built, firstBuilt, secondBuilt, latestBuilt build // of C#, and of the released TypeScript clients
+var built build // of C#
 
 // make lets fill write into the directory, once.
 func (b *build) make(t *testing.T, fill func(dir string) error) string {
@@ -45,7 +45,7 @@ func TestMain(m *testing.M) {
 		panic(err)
 	}
 	code := m.Run()
-	for _, b := range []*build{&built, &firstBuilt, &secondBuilt, &latestBuilt, &cocosBuilt} {
+	for _, b := range []*build{&built, &cocosBuilt} {
 		if b.dir != "" {
 			_ = os.RemoveAll(b.dir)
 		}
@@ -91,28 +91,6 @@ func has(t *testing.T, name, file, how string) bool {
 // nodePlayer plays with a build of clients/ts.
 func nodePlayer(dist string) func(*testing.T) *player {
 	return program("node", "../../clients/ts/test/player.mjs", dist)
-}
-
-// releasedTypeScript returns clients/ts as it was in a released commit: a client that is in an
-// app store, or in the cache of a browser.
-func releasedTypeScript(t *testing.T, b *build, commit string) []speaks {
-	t.Helper()
-	if typescript(t) == "" || !has(t, "git", "", "") {
-		return nil
-	}
-	dir := b.make(t, func(dir string) error {
-		for _, cmd := range []*exec.Cmd{
-			exec.Command("git", "-C", "../..", "archive", "-o", filepath.Join(dir, "client.tar"), commit+":clients/ts"),
-			exec.Command("tar", "-C", dir, "-xf", filepath.Join(dir, "client.tar")),
-			exec.Command("node", "../../clients/ts/node_modules/typescript/bin/tsc", "-p", dir, "--skipLibCheck"),
-		} {
-			if out, err := cmd.CombinedOutput(); err != nil {
-				return fmt.Errorf("%v: %w\n%s", cmd.Args, err, out)
-			}
-		}
-		return nil
-	})
-	return []speaks{{"typescript-" + commit, nodePlayer("file://" + filepath.ToSlash(dir) + "/dist/"), true}}
 }
 
 // typescript returns the address of the folder with the build of clients/ts, or "".

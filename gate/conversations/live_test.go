@@ -19,7 +19,6 @@ import (
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/conversations/internal/talk"
 	"github.com/troupe-go/troupe/gate/gatetest"
-	"github.com/troupe-go/troupe/gate/internal/frame"
 	"github.com/troupe-go/troupe/gate/lane"
 	"github.com/troupe-go/troupe/internal/clientprobe"
 	"github.com/troupe-go/troupe/troupetest"
@@ -259,22 +258,13 @@ type speaks struct {
 	web  bool
 }
 
-// TestWithGates plays each script with each client and real gates, also with the released clients.
+// TestWithGates plays each script with each client and real gates.
 func TestWithGates(t *testing.T) {
 	t.Parallel()
 	for _, s := range scripts(t) {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
-			all := append(clients(t), releasedTypeScript(t, &latestBuilt, "c1eded0f")...)
-			// The first released clients do not empty their mirrors, and wait for three heartbeats.
-			suitsReleased := !s.has("mirror") && !s.has("silence")
-			if suitsReleased && !s.has("answer") { // which it does not read
-				all = append(all, releasedTypeScript(t, &firstBuilt, "4f85915")...)
-			}
-			if suitsReleased {
-				all = append(all, releasedTypeScript(t, &secondBuilt, "b20e2b3")...)
-			}
-			for _, c := range all {
+			for _, c := range clients(t) {
 				if c.web && s.has("speak") {
 					continue // the tape does not know the frames of a WebSocket
 				}
@@ -284,23 +274,5 @@ func TestWithGates(t *testing.T) {
 				})
 			}
 		})
-	}
-}
-
-// TestWithVersion1Gates: today's clients use nothing that the released gates lack.
-func TestWithVersion1Gates(t *testing.T) {
-	t.Parallel()
-	for _, s := range scripts(t) {
-		for _, c := range clients(t) {
-			if c.web || s.has("silence") { // which needs version 3
-				continue
-			}
-			t.Run(s.name+"/"+c.name, func(t *testing.T) {
-				t.Parallel()
-				w := newWorld(t, s.resume())
-				w.newest = frame.Version
-				w.run(s, c.play(t), false)
-			})
-		}
 	}
 }

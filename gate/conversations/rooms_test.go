@@ -163,17 +163,16 @@ func TestDuelInCSharp(t *testing.T) {
 	playDuel(t, false, "dotnet", dll, "duel")
 }
 
-// TestDuelInTypeScript also uses the oldest released runtime that has views.
 func TestDuelInTypeScript(t *testing.T) {
 	t.Parallel()
 	modules, err := filepath.Abs(cmp.Or(os.Getenv("TROUPE_NODE_MODULES"), "../../examples/mmo/web/node_modules"))
 	require.NoError(t, err)
-	if releasedTypeScript(t, &secondBuilt, "b20e2b3") == nil || !has(t, "node", filepath.Join(modules, "@bufbuild"), "make node-modules") {
+	if typescript(t) == "" || !has(t, "node", filepath.Join(modules, "@bufbuild"), "make node-modules") {
 		t.Skip("needs git, node and the npm packages")
 	}
 	current, err := filepath.Abs("../../clients/ts")
 	require.NoError(t, err)
-	for name, runtime := range map[string]string{"current": current, "b20e2b3": secondBuilt.dir} {
+	for name, runtime := range map[string]string{"current": current} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()

@@ -39,7 +39,6 @@ const (
 const allViews = 0
 
 // timedSource is set in the source of a space whose seq is the milliseconds since Open.
-// Older servers count ticks, and their sources are smaller.
 const timedSource = 1 << 21
 
 // maxPart is the maximum size of a part. A larger push is split.

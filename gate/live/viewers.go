@@ -52,7 +52,7 @@ func (r *roster) forget(player troupe.Ref) {
 }
 
 // end has the viewers renewed for the next instance of the actor. The direct event saves up to a
-// second, and also works with gates of older versions. A short-lived instance that does not move leaves the renewal
+// second. A short-lived instance that does not move leaves the renewal
 // to the gates, which pace it: the actor may fail each time it gets a viewer.
 func (r *roster) end() {
 	direct := r.moves || time.Since(r.since) >= time.Second

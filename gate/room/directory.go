@@ -218,7 +218,7 @@ func loadListings(ctx context.Context, node *troupe.Node, directory string) (map
 				stored[found.Ref.Name] = found.Data
 				continue
 			}
-			// Mixed clusters: a build without public rooms does not update the listing. The room now deletes or renews it.
+			// After a rollback of the game, the room may no longer be public. It deletes or renews its listing.
 			send(node, found.Ref, wakeRequest{})
 		}
 	}

@@ -76,8 +76,7 @@ type roomBeat struct {
 	Node string `json:",omitzero"`
 	// Interrupted reports that the server has ended the player's session.
 	Interrupted bool `json:",omitzero"`
-	// Polls is that of passRequest. Paused is State.Paused.
-	Polls  bool `json:",omitzero"`
+	// Paused is State.Paused.
 	Paused bool `json:",omitzero"`
 }
 
@@ -105,8 +104,6 @@ func (hideRequest) operation() operation { return opHide }
 type passRequest struct {
 	From troupe.Ref `json:",omitzero"`
 	Pass int64      `json:",omitzero"`
-	// Polls reports that the player knows Pending and Paused. Mixed clusters: those of af935beb do not.
-	Polls bool `json:",omitzero"`
 }
 
 type checkRequest struct {
@@ -129,8 +126,6 @@ type seatReply struct {
 
 type leaveRequest struct {
 	passRequest
-	// Settles reports that the player knows leaveReply.Settlements. Mixed clusters: those of c1eded0f do not.
-	Settles bool `json:",omitzero"`
 }
 
 func (leaveRequest) operation() operation { return opLeave }

@@ -201,8 +201,7 @@ func (m *monitor) ask(ctx context.Context) {
 func (m *monitor) affectingNode(reported []outage) (affecting []outage) {
 	available := m.current.Load().available
 	for _, o := range reported {
-		servedThroughout := o.Takeover && m.hasServedSince(o.Start)
-		if o.Crash || servedThroughout {
+		if o.Takeover && m.hasServedSince(o.Start) {
 			continue
 		}
 		servedBeforeEnd := !available.Before(o.Start) && available.Before(o.End)

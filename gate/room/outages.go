@@ -23,8 +23,8 @@ type outage struct {
 	Start, End time.Time
 	// Length is less than the time from Start to End if outages were joined.
 	Length time.Duration
-	// Takeover marks the time in which no watchdog ran, and Crash the loss of one node. Other nodes may have served.
-	Takeover, Crash bool `orm:"-"`
+	// Takeover marks the time in which no watchdog ran. Other nodes may have served.
+	Takeover bool `orm:"-"`
 }
 
 func outageOf(start, end time.Time) outage {

@@ -205,7 +205,7 @@ func (p *playerCore) beat() {
 	if !s.Stored.Room.IsZero() {
 		send(p, p.service.addressOf(s.Stored.Room), roomBeat{
 			From: p.Ref(), Pass: s.Stored.Pass, Seated: s.Playing, Name: p.name(),
-			Viewer: p.currentViewer(), Node: p.Node().Name(), Interrupted: p.interrupted, Polls: true, Paused: s.Paused,
+			Viewer: p.currentViewer(), Node: p.Node().Name(), Interrupted: p.interrupted, Paused: s.Paused,
 		})
 	}
 	p.repeatLeaves()

@@ -288,7 +288,6 @@ func (p *playerCore) reserveHeld(ctx context.Context, room troupe.Ref, held hold
 	}
 	entries := []entry{own}
 	for i, reply := range replies {
-		// Mixed clusters: a player of af935beb draws its own pass. Its heartbeat leads to the refund.
 		if len(reply.Entries) != 1 || reply.Entries[0].Pass != others[i].Pass {
 			return nil, fmt.Errorf("%w: %v has reserved another seat", ErrPartyNotReady, others[i].Player)
 		}

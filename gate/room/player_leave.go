@@ -111,7 +111,7 @@ func (p *playerCore) repeatLeaves() {
 }
 
 func (p *playerCore) leaveRequest(pass int64) leaveRequest {
-	return leaveRequest{passRequest: p.passRequest(pass), Settles: true}
+	return leaveRequest{p.passRequest(pass)}
 }
 
 func (p *playerCore) repeatLeave(room troupe.Ref, pass int64) {

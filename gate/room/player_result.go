@@ -156,8 +156,7 @@ func (s *stored) forgetSettlements() {
 func (s *State) sumOwed() {
 	s.Owed = 0
 	for _, past := range s.Stored.Past {
-		// Mixed clusters: a node of c1eded0f keeps the payout of a result that it applies. Release 1.1 may delete this
-		// check only if it clears such payouts, because they are stored.
+		// Stored results of c1eded0f keep their payout after it was applied.
 		if past.Pass != 0 {
 			s.Owed = min(s.Owed+past.Payout, maxStake)
 		}

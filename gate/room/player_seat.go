@@ -209,7 +209,7 @@ func (p *playerCore) forgetRoom() {
 }
 
 func (p *playerCore) passRequest(pass int64) passRequest {
-	return passRequest{From: p.Ref(), Pass: pass, Polls: true}
+	return passRequest{From: p.Ref(), Pass: pass}
 }
 
 // checkSeat asks the room for the player's seat, and frees a seat that does not exist.

@@ -214,7 +214,7 @@ func (r *roomCore) playersByLink() map[gateLink]troupe.Ref {
 		}
 		link := gateLink{node: v.node, gate: v.Session.Gate}
 		joinsOthers := link.node != link.gate && link.node != own && link.gate != own
-		if joinsOthers && link.node != "" { // a player of an older release names no node
+		if joinsOthers {
 			players[link] = m.Player
 		}
 	}

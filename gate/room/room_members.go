@@ -324,22 +324,12 @@ func (r *roomCore) leave(ctx context.Context, request leaveRequest) (reply leave
 		reply.polled, err = r.deny(ctx, request.passRequest)
 		return reply, err
 	}
-	// Mixed clusters: a player of af935beb would take a reply without a result for a denial, and return its own fee.
-	resultMustWait := d.isPaused() && m.Outcome == nil
-	if resultMustWait && !request.Polls {
-		return reply, ErrPaused
-	}
 	if seat, ok := d.seatOf(m.Pass); ok {
 		r.setStatus(seat, Gone)
 	}
 	r.decide(ctx)
 	r.publish()
 	m = d.holder(request.Pass) // a rollback replaces the members
-	skipsSettlements := len(m.Settlements) > 0 && !request.Settles
-	hasResult := m.Outcome != nil && !skipsSettlements
-	if !hasResult && !request.Polls {
-		return reply, ErrPaused
-	}
 	kind := factDecided
 	if m.Outcome == nil {
 		kind = factLeft
@@ -348,7 +338,7 @@ func (r *roomCore) leave(ctx context.Context, request leaveRequest) (reply leave
 	if err != nil || reply.Pending {
 		return reply, err
 	}
-	if !hasResult {
+	if m.Outcome == nil {
 		return leaveReply{Paused: true, Held: d.isHeld(m) && !d.isPaused()}, nil
 	}
 	return leaveReply{Outcome: m.Outcome, Settlements: d.settlementsOf(m, m.Settled)}, nil

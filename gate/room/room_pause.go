@@ -140,7 +140,7 @@ func (r *roomCore) endPause() (gone []Seat) {
 // tellPause responds to a heartbeat whose player has an outdated State.Paused.
 func (r *roomCore) tellPause(beat roomBeat) {
 	v, paused := r.viewers[beat.From], r.record.Data.isPaused()
-	if !beat.Polls || !v.isConnected() {
+	if !v.isConnected() {
 		return
 	}
 	v.knowsPause = paused

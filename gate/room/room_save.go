@@ -48,9 +48,6 @@ func (s *saves) expire() {
 
 // awaitSaved returns Pending until the database has a fact that is true now. The player then repeats its request.
 func (r *roomCore) awaitSaved(ctx context.Context, request passRequest, kind factKind) (polled, error) {
-	if !request.Polls { // Mixed clusters: a player of af935beb would take Pending for a denial.
-		return polled{}, r.save(ctx)
-	}
 	key := fact{request.Pass, kind}
 	pending := r.saves.replies[key]
 	if pending == nil {

@@ -16,16 +16,9 @@ func (s *stats) countEnd(aborted bool) {
 }
 
 // RoomStats is for package observe/prom, which finds the service with server.Shared.
-func (s *service) RoomStats(visit func(kind string, opened, refused, completed, aborted int64)) {
+func (s *service) RoomStats(visit func(kind string, opened, refused, completed, aborted, paused, joined, joinsRefused int64)) {
 	for kind, n := range s.stats {
-		visit(kind, n.opened.Load(), n.refused.Load(), n.completed.Load(), n.aborted.Load())
-	}
-}
-
-// MoreRoomStats continues RoomStats, whose signature released versions of package observe/prom depend on.
-func (s *service) MoreRoomStats(visit func(kind string, paused, joined, joinsRefused int64)) {
-	for kind, n := range s.stats {
-		visit(kind, n.paused.Load(), n.joined.Load(), n.joinsRefused.Load())
+		visit(kind, n.opened.Load(), n.refused.Load(), n.completed.Load(), n.aborted.Load(), n.paused.Load(), n.joined.Load(), n.joinsRefused.Load())
 	}
 }
 

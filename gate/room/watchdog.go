@@ -111,15 +111,7 @@ func (w *watchdog) OnDeactivate(context.Context) error {
 func (w *watchdog) Outages(context.Context) (outageReport, error) {
 	now := wallClock()
 	w.correctTimes(now)
-	// Mixed clusters: rooms of af935beb learn of crashes only here. Release 1.1 may delete outage.Crash.
-	var crashes outages
-	for _, f := range w.service.monitor.current.Load().failures {
-		if f.serial > 0 {
-			f.Crash = true
-			crashes = append(crashes, f.outage)
-		}
-	}
-	return outageReport{Outages: slices.Clone(w.outagesUntil(now).and(crashes)), Now: now, Checked: w.checked}, nil
+	return outageReport{Outages: slices.Clone(w.outagesUntil(now)), Now: now, Checked: w.checked}, nil
 }
 
 // RoomMessage receives the failures of commands.

@@ -5,7 +5,7 @@ package cause
 import "encoding/hex"
 
 // An action is an operator's request or a job. Its ID travels as a trace context that is not sampled, so
-// it follows calls, transactions and durable messages, also through the nodes of older versions.
+// it follows calls, transactions and durable messages.
 // Package audit stores the operator, the reason and the job under that ID.
 
 // Trace is troupe.TraceContext.

@@ -34,8 +34,6 @@ type Cause struct {
 type Source interface {
 	// Cause describes the code that is running. It allocates.
 	Cause() Cause
-	// OlderMembers reports whether the cluster has a node that cannot commit history entries.
-	OlderMembers() bool
 }
 
 // Moment is the reason for a call of Observer.Observe.

@@ -147,9 +147,6 @@ func postBoardAction(ctx context.Context, c *call, verb string, request BoardReq
 	request.Why = c.why
 	var done Outcome
 	err := c.Ask(ctx, "/"+BoardsPage+"/"+verb, request, &done)
-	if verb == "remove" && isNoRoute(err) { // a server of 3cb83bd7 has this command without the page
-		err = c.Ask(ctx, base+"/run", Request{"leaderboard remove", c.args, c.why}, &done)
-	}
 	if err != nil {
 		return explainNoBoards(err)
 	}
@@ -181,7 +178,7 @@ func isNoRoute(err error) bool {
 
 func explainNoBoards(err error) error {
 	if isNoRoute(err) {
-		return fmt.Errorf("this server does not have the part \"leaderboard\", or runs an older version: %w", err)
+		return fmt.Errorf("this server does not have the part \"leaderboard\": %w", err)
 	}
 	return err
 }

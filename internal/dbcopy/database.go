@@ -6,12 +6,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"hash/fnv"
 	"log/slog"
 	"slices"
 
 	"github.com/troupe-go/troupe/internal/identity"
-	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -136,40 +134,11 @@ func extraColumn(t *orm.Table, others []*orm.Table) string {
 }
 
 // checkStopped fails if a server writes to the database. The file of an exclusive store has a lock instead.
-func (d *Database) checkStopped(ctx context.Context, tables []*orm.Table) error {
-	switch {
-	case d.store.Capabilities().Exclusive, d.record.Copy != nil:
+func (d *Database) checkStopped(ctx context.Context) error {
+	if d.store.Capabilities().Exclusive || d.record.Copy != nil {
 		return nil
-	case d.record.Heartbeat != "", d.record.Lease != nil:
-		return identity.CheckSilent(ctx, d.owner, d.record)
 	}
-	before, err := d.sumOfTokens(ctx, tables) // older versions write no heartbeats
-	if err != nil {
-		return err
-	}
-	if !sleep.For(ctx, identity.Quiet) {
-		return ctx.Err()
-	}
-	after, err := d.sumOfTokens(ctx, tables)
-	if err == nil && after != before {
-		err = fmt.Errorf("a running server is writing to the database %s; stop all nodes first", d.name)
-	}
-	return err
-}
-
-// sumOfTokens returns a checksum of the first page of each table. The comparison of the copy finds changes of later rows.
-func (d *Database) sumOfTokens(ctx context.Context, tables []*orm.Table) (uint64, error) {
-	sum := fnv.New64a()
-	for _, t := range tables {
-		page, err := d.scan(ctx, t, nil, maxPageRows)
-		if err != nil {
-			return 0, err
-		}
-		for _, row := range page {
-			fmt.Fprintln(sum, row.Key, row.Token)
-		}
-	}
-	return sum.Sum64(), nil
+	return identity.CheckSilent(ctx, d.owner, d.record)
 }
 
 func (d *Database) scan(ctx context.Context, t *orm.Table, after *orm.Position, limit int) ([]orm.Write, error) {

@@ -114,7 +114,7 @@ func (d *Database) CheckSource(ctx context.Context) error {
 		return fmt.Errorf("the game has already moved from %s to %s; start the server with that database, "+
 			"or run cancel-copy on the source if the game has not been played there", d.name, earlier.Target)
 	}
-	err = d.checkStopped(ctx, tables)
+	err = d.checkStopped(ctx)
 	d.isStopped = err == nil
 	return err
 }
@@ -163,9 +163,6 @@ func (j *Job) complete(ctx context.Context, tables []*orm.Table) (owner identity
 	}
 	if err := j.Finish(ctx, owner); err != nil {
 		return owner, err
-	}
-	if owner.ID == "" && !j.Source.owner.Shared() { // without a lease, a server would wait for one of an older version
-		owner.Lease = &identity.Lease{Version: rand.Text(), Released: true}
 	}
 	return owner, j.Target.replaceRecord(ctx, owner)
 }

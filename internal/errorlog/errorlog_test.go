@@ -3,15 +3,10 @@
 package errorlog
 
 import (
-	"crypto/sha256"
 	"fmt"
-	"iter"
 	"log/slog"
-	"maps"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -51,16 +46,6 @@ func TestMarksClassifyAnyText(t *testing.T) {
 	require.Equal(t, "shop: orders vanished", entries[0].Message)
 	require.True(t, entries[0].IsLoss())
 	require.False(t, entries[1].IsLoss())
-}
-
-// The modules of 977a3622 log no marks.
-func TestTextsOfReleasedModulesStayClassified(t *testing.T) {
-	isReleased := func(text string) bool { return strings.HasPrefix(text, "mq: ") || strings.HasPrefix(text, "account: ") }
-	sum := sha256.New()
-	for _, texts := range []iter.Seq[string]{maps.Keys(Exceptions), maps.Keys(Losses)} {
-		fmt.Fprintln(sum, slices.DeleteFunc(slices.Sorted(texts), func(text string) bool { return !isReleased(text) }))
-	}
-	require.Equal(t, "6553bc421b43f09c", fmt.Sprintf("%.8x", sum.Sum(nil)), "the entries of 977a3622 have changed")
 }
 
 func TestAFloodDoesNotHideALoss(t *testing.T) {

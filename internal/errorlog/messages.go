@@ -2,9 +2,8 @@
 
 // The messages with special treatment. TestLoggedErrorsAreFindings in docs compares them with the code.
 //
-// The tables list the messages of the root module by their text. Another module can be older than the root,
-// so it marks its log calls with HasOwnFinding or DataLoss instead. The entries for mq and account are the
-// texts of 977a3622, which has no marks and whose mq reads Exceptions. Never change those entries.
+// The tables list the messages of the root module by their text. Another module
+// marks its log calls with HasOwnFinding or DataLoss instead.
 
 package errorlog
 
@@ -34,9 +33,8 @@ type Exception struct {
 }
 
 var (
-	cannotSave   = Exception{Rule: "database", Reason: "the node retries, and the finding lasts until a write succeeds"}
-	diskSpace    = Exception{Rule: "disk", Reason: "the finding lasts until there is space"}
-	queueProblem = Exception{Rule: "queue", Reason: "Queue.Problems returns the fault while it lasts"}
+	cannotSave = Exception{Rule: "database", Reason: "the node retries, and the finding lasts until a write succeeds"}
+	diskSpace  = Exception{Rule: "disk", Reason: "the finding lasts until there is space"}
 )
 
 // Exceptions has the exceptions by message. It is constant.
@@ -50,11 +48,9 @@ var Exceptions = map[string]Exception{
 
 	"troupe: node cannot read and write its database": {Rule: "unable", Reason: "the finding lasts until a check succeeds"},
 
-	"orm: database is behind, refusing loads":          {Rule: "unsaved", Reason: "loads resume when the database has caught up"},
-	"orm: cannot resolve a transaction, retrying":      {Rule: "doubt", Reason: "the finding lasts until the outcome is known"},
-	"history: expiry failed, retrying":                 {Rule: "history-expiry", Reason: "the finding lasts until an attempt succeeds"},
-	"account: deletion or sign-out failed, will retry": {Rule: "accounts", Reason: "the finding lasts until an attempt succeeds"},
-	"mq: event dead-lettered":                          {Rule: "queue", Reason: "all dead letters share one finding"},
+	"orm: database is behind, refusing loads":     {Rule: "unsaved", Reason: "loads resume when the database has caught up"},
+	"orm: cannot resolve a transaction, retrying": {Rule: "doubt", Reason: "the finding lasts until the outcome is known"},
+	"history: expiry failed, retrying":            {Rule: "history-expiry", Reason: "the finding lasts until an attempt succeeds"},
 
 	"troupe: node certificate expired, other nodes refuse this node until it is renewed": {Rule: "certificate", Reason: "the finding lasts until the renewal"},
 
@@ -64,25 +60,6 @@ var Exceptions = map[string]Exception{
 
 	"metastore: disk full or almost full":        diskSpace,
 	"metastore: disk full, ballast file deleted": diskSpace,
-
-	"mq: queue server cannot run on this node":          queueProblem,
-	"mq: queue unavailable":                             queueProblem,
-	"mq: queue servers cannot reach each other":         queueProblem,
-	"mq: NATS connection error":                         queueProblem,
-	"mq: server refuses messages":                       queueProblem,
-	"mq: queue full":                                    queueProblem,
-	"mq: delivery stopped":                              queueProblem,
-	"mq: receivers fail":                                queueProblem,
-	"mq: events fail":                                   queueProblem,
-	"mq: dead letter cannot be stored":                  queueProblem,
-	"mq: processed messages cannot be purged":           queueProblem,
-	"mq: message history is not kept":                   queueProblem,
-	"mq: stream settings differ from the configuration": queueProblem,
-	"mq: consumer unavailable":                          queueProblem,
-	"mq: consumer is too far behind":                    queueProblem,
-	"mq: partitions cannot be raised":                   queueProblem,
-	"mq: reader of a partition cannot start":            queueProblem,
-	"mq: a node is too old for partitions":              queueProblem,
 }
 
 const checkPlayers = "the log names the actors and the cause; check whether players have lost progress"
@@ -101,15 +78,6 @@ var Losses = map[string]string{
 	"room: purchases not returned": "",
 
 	"troupe: database has gone back in time, later changes are lost": "",
-
-	"account: database was restored from a backup, erased accounts may exist again":    "",
-	"mq: database was restored from a backup, queue repaired":                          "",
-	"mq: messages lost by a database restore":                                          "",
-	"mq: stream was recreated, messages between sender and receiver may be lost":       "",
-	"mq: servers have an old copy of the stream, pending messages become dead letters": "",
-	"mq: messages dropped":             "",
-	"mq: messages are in doubt":        "",
-	"mq: messages became dead letters": "",
 }
 
 // IsLoss reports whether the message has the mark DataLoss, or is in Losses.

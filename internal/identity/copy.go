@@ -25,7 +25,7 @@ type Copy struct {
 	Owner json.RawMessage `json:"owner,omitempty"`
 }
 
-// Record returns the record of a database that takes part in c. Older versions take it for that of another cluster.
+// Record returns the record of a database that takes part in c.
 func (c Copy) Record() Record {
 	return Record{Name: "moved by copy-database", ID: c.ID, Generation: 1, Heartbeat: randomID(), Copy: &c}
 }

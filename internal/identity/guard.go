@@ -139,12 +139,8 @@ func (g *Guard) verifyUnmarked(ctx context.Context, log Log, earlier []proposal)
 	}
 	newest := newestFence(pages)
 	backup := len(earlier) == 0 || slices.ContainsFunc(earlier, func(p proposal) bool { return p.Sample.covers(pages) })
-	upgraded := len(earlier) > 0 && len(earlier[0].Sample.Rows) > 0
-	// After a restore and a rollback, the cluster has used the database without heartbeats.
-	rolledBack := upgraded && newest.Generation == g.own.Generation && newest.Epoch > lastHeartbeat(log)
 	aheadOfLog := Fence{g.own.Generation, log.Applied()}.less(newest)
-	explained := backup || rolledBack
-	foreign := aheadOfLog || !explained
+	foreign := aheadOfLog || !backup
 	if !foreign && g.DB.Shared() && !hostsActors(log) {
 		if !sleep.For(ctx, Quiet) {
 			return ctx.Err()

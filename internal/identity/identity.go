@@ -3,7 +3,7 @@
 // Package identity ties a database to one cluster, or to one standalone node; see standalone.go.
 //
 // Each generation of a cluster has a random ID. The Raft log has it in ordinary keys, and the database
-// in one row of a separate table, so older versions ignore both. A node compares them before it hosts
+// in one row of a separate table. A node compares them before it hosts
 // an actor, and then periodically.
 //
 // An ID alone cannot tell a cluster from one that runs on copies of its disks, or an own backup from
@@ -107,7 +107,7 @@ type Record struct {
 	// Heartbeat is random, and Index is its position in the Raft log. Both are zero after Reserve.
 	Heartbeat string `json:"heartbeat,omitempty"`
 	Index     uint64 `json:"index,omitempty"`
-	// At is the time of the heartbeat by the writer's clock, in milliseconds since 1970. Older versions omit it.
+	// At is the time of the heartbeat by the writer's clock, in milliseconds since 1970. Records of earlier releases lack it.
 	At int64 `json:"at,omitempty"`
 	// Noted is the generation in the row that recover and adopt write in all versions.
 	Noted uint64 `json:"-"`

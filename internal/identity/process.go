@@ -336,7 +336,7 @@ func (p *Process) release(ctx context.Context, db Database) error {
 	}
 	return update(ctx, db, func(l *Lease) bool {
 		held := l.Holder == p.id && !l.Released
-		l.Released, l.StopsOlder, l.Players = true, false, p.players.Load()
+		l.Released, l.Players = true, p.players.Load()
 		l.Beat, l.Until, l.Errors = shortID(), last+1, errs
 		return held
 	})

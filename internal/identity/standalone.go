@@ -73,7 +73,7 @@ type Program struct {
 	Build string `json:"build,omitempty"`
 }
 
-// Lease is the part of a Record that standalone nodes write. Older versions ignore it.
+// Lease is the part of a Record that standalone nodes write.
 type Lease struct {
 	// Version and Beat are random. Version changes with every write, and Beat with those of the holder.
 	Version string `json:"version"`
@@ -102,8 +102,6 @@ type Lease struct {
 	Indexes string `json:"indexes,omitempty"`
 	// Errors are the unacknowledged errors of a holder that has released the lease.
 	Errors json.RawMessage `json:"errors,omitempty"`
-	// StopsOlder makes standalone nodes of versions without leases stop; see Encode.
-	StopsOlder bool `json:"stopsOlder,omitempty"`
 }
 
 func (l *Lease) version() string {
@@ -191,9 +189,6 @@ func withHost(hosts []string, name string) []string {
 func Encode(r Record) ([]byte, error) {
 	if r.ID == "" && r.Lease == nil {
 		return nil, nil
-	}
-	if r.Lease != nil && r.Lease.StopsOlder { // a standalone node of 977a3622 stops when a cluster has its database
-		r.Cluster = Cluster{Name: "a newer version of this server", ID: r.Lease.Holder, Generation: 1}
 	}
 	return json.Marshal(r)
 }

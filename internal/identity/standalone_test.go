@@ -7,7 +7,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"runtime"
-	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -347,47 +346,6 @@ func TestReplicaOrDeploy(t *testing.T) {
 		require.NotEmpty(t, readLease(t, live).Successor)
 	})
 }
-
-func TestNodeWithoutALeaseIsNoticed(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		old, live := &site{t: t, old: true}, newDatabase()
-		old.serve(live, 7)
-		play := func() {
-			for range 100 {
-				_, err := old.earn(7)
-				require.NoError(t, err)
-				time.Sleep(700 * time.Millisecond)
-			}
-		}
-		as := func(dev bool) func(*identity.Process) {
-			return func(p *identity.Process) { p.Program, p.HasPlayers = identity.Program{Game: "farm", Dev: dev}, true }
-		}
-		dev, bare, failed := launch(t, live, as(true)), launch(t, live), launch(t, live, as(false))
-		play()
-		require.True(t, identity.IsRefusal(<-dev.started))
-		for _, c := range []*container{bare, failed} {
-			c.requireWaiting()
-			c.stop()
-		}
-		require.Empty(t, live.Documents(identity.Table))
-
-		next := launch(t, live, as(false))
-		play()
-		require.NoError(t, next.process.Ask("farm.example"))
-		// A standalone node of 977a3622 reads the row once in a Period, and stops if it names a cluster.
-		var named time.Duration
-		for ; len(next.started) == 0; time.Sleep(10 * time.Millisecond) {
-			if row := live.Documents(identity.Table)[identity.Key]; containsCluster(row) {
-				named += 10 * time.Millisecond
-			}
-		}
-		next.awaitStart()
-		require.Greater(t, named, identity.Period)
-		require.False(t, containsCluster(live.Documents(identity.Table)[identity.Key]), "a rollback must be able to start")
-	})
-}
-
-func containsCluster(row string) bool { return strings.Contains(row, `"generation":1`) }
 
 // Random deploys, crashes and cuts never leave two nodes with a valid lease, and never none for long.
 func TestOneHolderAtATime(t *testing.T) {

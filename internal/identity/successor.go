@@ -128,7 +128,6 @@ type successor struct {
 	db      Database
 	log     *slog.Logger
 	watcher watcher
-	older   olderVersion
 	waiting bool
 	// canWrite reports that Database.CheckTables has succeeded.
 	canWrite bool
@@ -162,7 +161,7 @@ func (s *successor) step(ctx context.Context) (done bool, err error) {
 		return false, err
 	}
 	if l == nil {
-		return s.succeedUnknown(ctx, r)
+		return s.take(ctx, r)
 	}
 	var delay time.Duration
 	otherAsks := l.Successor != "" && l.Successor != s.id
@@ -175,10 +174,10 @@ func (s *successor) step(ctx context.Context) (done bool, err error) {
 		if s.waiting && l.Successor != s.id { // a signal has stopped the holder
 			s.db.Preconnect()
 		}
-		return s.take(ctx, r, Lease{})
+		return s.take(ctx, r)
 	case l.Released:
 	case s.hasEnded(l), probed && time.Since(s.probed) >= probeWait+delay:
-		return s.take(ctx, r, Lease{StopsOlder: l.StopsOlder})
+		return s.take(ctx, r)
 	case !probed && silence >= probeAfter:
 		err = write(ctx, s.db, r, new(*l))
 		if err == nil {
@@ -246,7 +245,8 @@ func (s *successor) endWait() {
 }
 
 // take writes the process's first lease.
-func (s *successor) take(ctx context.Context, was Record, next Lease) (done bool, err error) {
+func (s *successor) take(ctx context.Context, was Record) (done bool, err error) {
+	var next Lease
 	var before Predecessor
 	if was.Lease != nil {
 		before = Predecessor{*was.Lease, s.hasEnded(was.Lease)}
@@ -274,7 +274,7 @@ func (s *successor) take(ctx context.Context, was Record, next Lease) (done bool
 	if was := before.Program; was.Game != "" && !was.Dev && was.Host != s.Program.Host {
 		next.FormerHost, next.FormerUntil = was.Host, time.Now().Add(rollbackTime).UnixMilli()
 	}
-	if err := s.beat(ctx, s.db, was, &next); err != nil || next.StopsOlder {
+	if err := s.beat(ctx, s.db, was, &next); err != nil {
 		return false, err
 	}
 	s.suspended.Store(false)
@@ -284,8 +284,7 @@ func (s *successor) take(ctx context.Context, was Record, next Lease) (done bool
 // finish continues after the process's first lease is in the database.
 func (s *successor) finish(ctx context.Context, r Record) (done bool, err error) {
 	next := *r.Lease
-	next.StopsOlder = next.StopsOlder && !s.older.hasStopped()
-	if err := s.beat(ctx, s.db, r, &next); err != nil || next.StopsOlder {
+	if err := s.beat(ctx, s.db, r, &next); err != nil {
 		return false, err
 	}
 	s.suspended.Store(false)

@@ -41,13 +41,6 @@ func AllowsPartialSaves(actor any) bool {
 	return ok
 }
 
-// Versioned is a document that can be saved with an earlier version of its type, so that an earlier release loads it.
-// The upgrade from that version must change nothing.
-type Versioned interface{ StoredVersion() Version }
-
-// Version is the version of a document type. A game cannot name this type, so its documents are never Versioned.
-type Version int
-
 // Desk belongs to an admin.Desk.
 type Desk interface {
 	// MountAPI is Mount for requests that no page belongs to, such as those of commands. It serves

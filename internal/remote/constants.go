@@ -23,7 +23,7 @@ type constantTree struct {
 func (c *client) documentConstants(ctx context.Context, ref string) map[string]*constantTree {
 	kind, _, _ := strings.Cut(strings.ReplaceAll(ref, "@", "/"), "/")
 	var all struct{ Documents map[string]*constantTree }
-	_ = c.ask(ctx, "/api/constants/"+url.PathEscape(kind), nil, &all) // an older server has none, and the numbers suffice
+	_ = c.ask(ctx, "/api/constants/"+url.PathEscape(kind), nil, &all) // without them, the numbers suffice
 	return all.Documents
 }
 

@@ -25,11 +25,11 @@ func (fakeView) Gone() {}
 
 func (u *unit) TurnEnd() {
 	for _, b := range u.docs {
-		if !b.typ.compare.Equal(b.live, b.shadow) {
+		if !b.typ.plan.Equal(b.live, b.shadow) {
 			if b.watcher == nil {
 				b.watcher = fakeView{}
 			}
-			b.typ.compare.Copy(b.shadow, b.live)
+			b.typ.plan.Copy(b.shadow, b.live)
 			b.stale = true
 		}
 	}

@@ -67,7 +67,7 @@ type Visitor[Ref, Step any] interface {
 	DescribeStep(s Step) (Call, error)
 	// Visit runs a step on an actor and stores a job's receipt in the same commit. After an error the
 	// outcome may be unknown, and the visit can be repeated. ErrUnknownMethod means that the actor's node
-	// runs a version without visits or without the step.
+	// runs a build without the step.
 	Visit(ctx context.Context, ref Ref, v Visit) (Visited, error)
 }
 

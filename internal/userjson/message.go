@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
-// A protobuf message has the members that encoding/json writes for it, which external programs, plain structs and
-// older nodes read. Its forms (forms.go) are separate from an event. In a ticket or a result, they are one more member.
+// A protobuf message has the members that encoding/json writes for it, which external programs and plain structs
+// read. Its forms (forms.go) are separate from an event. In a ticket or a result, they are one more member.
 
 package userjson
 

@@ -6,7 +6,7 @@ const (
 	// EraseHandler is the handler of the game that deletes all documents of its actor.
 	EraseHandler = "Erase"
 	// EraseMethod is the name for Node.Call that runs EraseHandler, and then ends the instance like the
-	// visit of a deleted actor. Older nodes respond with ErrUnknownMethod.
+	// visit of a deleted actor.
 	EraseMethod = "troupe.Erase"
 )
 

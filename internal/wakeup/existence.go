@@ -17,9 +17,3 @@ type Existence interface {
 	BeginFallback()
 	EndFallback()
 }
-
-// Leaver is an attachment that removes what the load of an actor without documents has written.
-type Leaver interface {
-	// Leave is called when all attachments are deactivated, and the instance is certain to end.
-	Leave(ctx context.Context)
-}

@@ -15,7 +15,7 @@ import (
 	prim "github.com/troupe-go/troupe/wire"
 )
 
-// A wrapper is encoded as its embedded message, which is the format of stored messages, older nodes and clients.
+// A wrapper is encoded as its embedded message, which is the format of stored messages and clients.
 // Up to two fields follow. Protobuf reserves their numbers, so no message declares them.
 type wrapper struct {
 	index int      // of the embedded field

@@ -57,16 +57,7 @@ func (m matches) Collect(ch chan<- prometheus.Metric) {
 
 // roomSource is what room.Part shares.
 type roomSource interface {
-	RoomStats(visit func(kind string, opened, refused, completed, aborted int64))
-}
-
-// moreRoomSource is implemented by the same value, from the release with public rooms on.
-type moreRoomSource interface {
-	MoreRoomStats(visit func(kind string, paused, joined, joinsRefused int64))
-}
-
-// houseSource is implemented by the same value, from the release with the books of the house on. It bounds the number of modes.
-type houseSource interface {
+	RoomStats(visit func(kind string, opened, refused, completed, aborted, paused, joined, joinsRefused int64))
 	HouseStats(visit func(kind, mode string, won, paid int64))
 }
 
@@ -106,18 +97,12 @@ func (r rooms) Collect(ch chan<- prometheus.Metric) {
 			ch <- prometheus.MustNewConstMetric(desc, prometheus.CounterValue, float64(n), kind)
 		}
 	}
-	r.source.RoomStats(func(kind string, opened, refused, completed, aborted int64) {
+	r.source.RoomStats(func(kind string, opened, refused, completed, aborted, paused, joined, joinsRefused int64) {
 		emit(kind, map[*prometheus.Desc]int64{r.opened: opened, r.refused: refused, r.completed: completed, r.aborted: aborted})
+		emit(kind, map[*prometheus.Desc]int64{r.paused: paused, r.joined: joined, r.joinsRefused: joinsRefused})
 	})
-	if more, ok := r.source.(moreRoomSource); ok {
-		more.MoreRoomStats(func(kind string, paused, joined, joinsRefused int64) {
-			emit(kind, map[*prometheus.Desc]int64{r.paused: paused, r.joined: joined, r.joinsRefused: joinsRefused})
-		})
-	}
-	if house, ok := r.source.(houseSource); ok {
-		house.HouseStats(func(kind, mode string, won, paid int64) {
-			ch <- prometheus.MustNewConstMetric(r.houseWon, prometheus.CounterValue, float64(won), kind, mode)
-			ch <- prometheus.MustNewConstMetric(r.housePaid, prometheus.CounterValue, float64(paid), kind, mode)
-		})
-	}
+	r.source.HouseStats(func(kind, mode string, won, paid int64) {
+		ch <- prometheus.MustNewConstMetric(r.houseWon, prometheus.CounterValue, float64(won), kind, mode)
+		ch <- prometheus.MustNewConstMetric(r.housePaid, prometheus.CounterValue, float64(paid), kind, mode)
+	})
 }

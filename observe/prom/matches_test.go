@@ -40,12 +40,8 @@ func (s *searcher) Search(ctx context.Context, queue string) error {
 // fourRooms stands in for package room, which this module does not depend on.
 type fourRooms struct{}
 
-func (fourRooms) RoomStats(visit func(kind string, opened, refused, completed, aborted int64)) {
-	visit("arena", 4, 3, 2, 1)
-}
-
-func (fourRooms) MoreRoomStats(visit func(kind string, paused, joined, joinsRefused int64)) {
-	visit("arena", 5, 6, 7)
+func (fourRooms) RoomStats(visit func(kind string, opened, refused, completed, aborted, paused, joined, joinsRefused int64)) {
+	visit("arena", 4, 3, 2, 1, 5, 6, 7)
 }
 
 func (fourRooms) HouseStats(visit func(kind, mode string, won, paid int64)) {

@@ -24,8 +24,8 @@ const (
 	migratorLock = "@troupe_migrator_lock"
 )
 
-// lockSchema takes migratorLock. Its name is CONCAT('troupe-orm ', MD5(DATABASE())), which
-// older nodes compute in SQL. MySQL 9.6 has no MD5 function.
+// lockSchema takes migratorLock. Its name is CONCAT('troupe-orm ', MD5(DATABASE())).
+// MySQL 9.6 has no MD5 function.
 func lockSchema(ctx context.Context, q sqldoc.Querier) error {
 	names, err := sqldoc.Strings(ctx, q, "SELECT DATABASE()")
 	if err != nil {

@@ -4,7 +4,7 @@
 
 import { Account, type AccountOptions, type AsyncAccountOptions } from "../dist/index.js";
 
-// Programs of the released versions.
+// Browsers.
 export const item: string | null | undefined = new Account({ storage: localStorage }).options.storage?.getItem("key");
 export const storageOf = (options: AccountOptions): Pick<Storage, "getItem" | "setItem"> | undefined => options.storage;
 export const optionsOf = (...args: ConstructorParameters<typeof Account>): AccountOptions | undefined => args[0];

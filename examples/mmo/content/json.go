@@ -27,35 +27,6 @@ var jsonHeaders = map[string][]string{
 	"items": {"id", "name", "price"}, "monsters": {"id", "name", "hp"}, "zones": {"id", "name"}, "shop": {"item"},
 }
 
-// Files reads the files again, and returns all tables as JSON by file name. CSV returns the form
-// that is applied to a cluster.
-func (c *Content) Files() (map[string][]byte, error) {
-	v, err := c.read()
-	if err != nil {
-		return nil, err
-	}
-	s, files := v.tables.sheets, map[string][]byte{}
-	items, monsters, zones, shop := []Item{}, []Monster{}, []Zone{}, []int32{}
-	for _, row := range s.Items.All() {
-		items = append(items, row)
-	}
-	for _, row := range s.Monsters.All() {
-		monsters = append(monsters, row)
-	}
-	for _, row := range s.Zones.All() {
-		zones = append(zones, row)
-	}
-	for id := range s.Shop.All() {
-		shop = append(shop, id)
-	}
-	for name, rows := range map[string]any{"items.json": items, "monsters.json": monsters, "zones.json": zones, "shop.json": shop} {
-		if files[name], err = json.MarshalIndent(rows, "", " "); err != nil {
-			return nil, fmt.Errorf("content: %w", err)
-		}
-	}
-	return files, nil
-}
-
 // toCSV replaces each file NAME.json with NAME.json.csv. Row 2 is the first entry of the list.
 func toCSV(files map[string][]byte) (map[string][]byte, error) {
 	all, names := maps.Clone(files), slices.Sorted(maps.Keys(files))

@@ -107,12 +107,6 @@ func TestJSONEqualsCSV(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, rows(built.Tables()), rows(old.Tables()))
 	require.Equal(t, []Drop{{6, 0.4}, {2, 0.2}}, old.Tables().Monsters[2].Drops)
-
-	files, err := built.Files()
-	require.NoError(t, err)
-	parsed, err := Parse(files)
-	require.NoError(t, err)
-	require.Equal(t, rows(built.Tables()), rows(parsed))
 }
 
 func TestJSONValuesAreNotMisread(t *testing.T) {

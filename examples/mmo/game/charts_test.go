@@ -55,15 +55,15 @@ func TestFirstSteps(t *testing.T) {
 func TestMonsterNeedsItsChart(t *testing.T) {
 	built, err := content.Open("")
 	require.NoError(t, err)
-	files, err := built.Files()
+	files, err := built.CSV()
 	require.NoError(t, err)
-	monsters := files["monsters.json"]
+	monsters := files["Monsters.csv"]
 	for _, chart := range []string{"monster/Common", "quest/wolves"} {
-		files["monsters.json"] = bytes.Replace(monsters, []byte("monster/common"), []byte(chart), 1)
+		files["Monsters.csv"] = bytes.Replace(monsters, []byte("monster/common"), []byte(chart), 1)
 		tables, err := content.Parse(files)
 		require.NoError(t, err)
 		built.Use(tables)
 		_, err = Charts(built)
-		require.ErrorContains(t, err, "monsters.json.csv, Monsters!D2 (chart): flow: no such chart")
+		require.ErrorContains(t, err, "(chart): flow: no such chart")
 	}
 }

@@ -95,8 +95,8 @@ func character(ctx context.Context, node *troupe.Node, who credentials) (id int6
 	return id, game.PlayerOf(node, id).Born(ctx, who.Name)
 }
 
-// shareKeys gives the gate the token key from the vault. Without it, gate.Part would create a key,
-// which the nodes of earlier releases would not have during a rolling upgrade.
+// shareKeys gives the gate the token key from the vault. Stored worlds have their key there, and
+// the tokens of their players must stay valid.
 func shareKeys(ctx context.Context, node *server.Server) error {
 	secret, err := game.VaultOf(node.Node()).Secret(ctx)
 	if err != nil {

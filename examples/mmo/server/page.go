@@ -21,8 +21,6 @@ func (s *Server) handler() http.Handler {
 	mux.HandleFunc("POST /login", s.serveLogin)
 	mux.HandleFunc("GET /api/live", s.live)
 	mux.HandleFunc("POST /api/kill", s.killRequest)
-	mux.Handle("POST /api/gm", s.gmRoute(gmRequest))
-	mux.Handle("POST /api/reload", s.gmRoute(reloadRequest))
 	desk := http.StripPrefix("/admin", http.HandlerFunc(s.serveDesk))
 	mux.Handle("GET /admin/", desk)
 	mux.Handle("POST /admin/", desk)

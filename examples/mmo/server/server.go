@@ -6,7 +6,6 @@ package server
 
 import (
 	"context"
-	"crypto/rand"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -71,7 +70,6 @@ type Server struct {
 	charts   func() (*flow.Charts, error)
 	file     *sharedFile // nil: the database is a URL
 	begun    time.Time
-	gmToken  string
 	ctx      context.Context // ends with Stop
 	cancel   context.CancelFunc
 	page     *http.Server
@@ -97,7 +95,7 @@ var ErrDown = errors.New("no node is up; try again")
 
 // Start starts the game. After an error, nothing is left running.
 func Start(ctx context.Context, cfg Config) (*Server, error) {
-	s := &Server{cfg: cfg, log: cfg.Logger, begun: time.Now(), gmToken: rand.Text()}
+	s := &Server{cfg: cfg, log: cfg.Logger, begun: time.Now()}
 	if s.log == nil {
 		s.log = slog.New(slog.DiscardHandler)
 	}

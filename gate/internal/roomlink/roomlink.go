@@ -70,7 +70,7 @@ type Event struct {
 	Except []troupe.Ref
 }
 
-// sessionTag begins a fixed64 field with the number 19000, which protobuf reserves. The generated code of released games
+// sessionTag begins a fixed64 field with the number 19000, which protobuf reserves. Generated code
 // fixes the parameters of RoomCommand, so the gate puts a command's session before the command's own arguments.
 const sessionTag = "\xc1\xa3\x09"
 

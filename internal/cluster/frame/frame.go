@@ -50,8 +50,8 @@ const (
 	flagSession                   // the message was passed on: its sender's session
 	flagAsync                     // the caller goes on sending; see Message.Async
 
-	// flagClient marks a client's message, which has no flagFrom. It shares a bit that older versions
-	// ignore without flagFrom, so it may be sent to any member.
+	// flagClient marks a client's message, which has no flagFrom. It shares a bit that has no
+	// other meaning without flagFrom.
 	flagClient = flagFromName
 )
 

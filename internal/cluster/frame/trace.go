@@ -21,7 +21,7 @@ func parseTrace(b []byte) *Trace {
 }
 
 // topicTraceHead is the tag and length of the first field of a traced topic message. The field has
-// the highest protobuf field number, so decoders skip it, also those of older nodes.
+// the highest protobuf field number, so decoders skip it.
 const topicTraceHead = "\xfa\xff\xff\xff\x0f\x19"
 
 // AppendTopicTrace starts the message of a TypePublish frame with t, unless t is nil.

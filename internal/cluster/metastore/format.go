@@ -53,7 +53,7 @@ func (n *Node) heldByKey() bool {
 	return string(last.Value) == fmt.Sprint(n.Format())
 }
 
-// HoldFormat keeps the active format until ConfirmFormat, or releases it. A leader that knows holds
+// HoldFormat keeps the active format until ConfirmFormat, or releases it. The leader
 // accepts it only from voters. It returns when this node has applied the change.
 func (s *Session) HoldFormat(ctx context.Context, hold bool) error {
 	if !hold {

@@ -187,7 +187,7 @@ func (n *Node) checkPast(ctx context.Context, hasLog bool) error {
 // Whether the requester of opStatus is in the responder's Raft configuration. The numbers are part
 // of the protocol.
 const (
-	knowsNothing = 0 // the responder is not a voter, or runs an older version
+	knowsNothing = 0 // the responder is not a voter
 	knowsVoter   = 1
 	knowsNoVoter = 2 // the requester is not in the configuration
 )

@@ -238,12 +238,12 @@ type peerStatus struct {
 	leader  string
 	node    string
 	// The responder's record of the requesting voter: the mark of its data directory, and its log
-	// position. Older versions do not send the position.
+	// position.
 	mark     []byte
 	position position
 	disk     ballast.State // of the responder; OK if it sends none
 	knows    byte          // knowsNothing, knowsVoter or knowsNoVoter
-	voters   []Voter       // the Raft configuration; empty from a follower or an older version
+	voters   []Voter       // the Raft configuration; empty from a follower
 	identity []byte        // the label of SetIdentity, if any
 }
 

@@ -105,7 +105,7 @@ func (r *roster) generationsAheadLocked(cluster core.ClusterID) int32 {
 }
 
 // configuration returns the Raft configuration on any node. It is empty on a follower until a
-// voter has sent it, which older versions do not do.
+// voter has sent it.
 func (n *Node) configuration() []Voter {
 	if list := n.Voters(); len(list) > 0 {
 		return list

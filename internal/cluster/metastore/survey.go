@@ -35,7 +35,7 @@ type Report struct {
 	Applied uint64
 	// Leader is the address of the leader, if the node knows one.
 	Leader string
-	// Voters is the Raft configuration. It is empty from a follower and from an older version.
+	// Voters is the Raft configuration. It is empty from a follower.
 	Voters []Voter
 	// Unlisted reports that the node is a voter, and its configuration lacks the asking node.
 	Unlisted bool

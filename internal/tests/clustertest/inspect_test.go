@@ -196,7 +196,6 @@ func TestLookoutStuck(t *testing.T) {
 		require.InDelta(t, 1, busy[0].Share, 0.01)
 		require.Greater(t, busy[0].For, 2500*time.Millisecond)
 		require.Equal(t, 9, busy[0].Queued)
-		require.Equal(t, []troupe.Depth{{Ref: stuck, Queued: 9}}, n.Inspect().Deepest(3))
 
 		ctx, cancel := context.WithTimeout(bg, 100*time.Millisecond)
 		defer cancel()
@@ -211,7 +210,6 @@ func TestLookoutStuck(t *testing.T) {
 		l.Look(bg, time.Second)
 		require.Zero(t, l.Busiest(1)[0].For, "it is free")
 		require.Empty(t, n.Inspect().Stack(stuck))
-		require.Empty(t, n.Inspect().Deepest(3))
 	})
 }
 
@@ -443,28 +441,6 @@ func TestFaults(t *testing.T) {
 		require.Equal(t, "44", faults[255].About["i"])
 		require.Contains(t, out.String(), "again")
 	})
-}
-
-// BenchmarkDeepest is what a walk over all mailboxes costs.
-func BenchmarkDeepest(b *testing.B) {
-	for _, crowd := range []int64{20_000, 100_000} {
-		b.Run(fmt.Sprint(crowd), func(b *testing.B) {
-			n, err := troupe.New(troupe.Config{Logger: slog.New(slog.DiscardHandler)})
-			require.NoError(b, err)
-			require.NoError(b, n.Register(troupe.Virtual[watched]("watched")))
-			require.NoError(b, n.Start(bg))
-			for id := range crowd {
-				require.NoError(b, n.Call(bg, troupe.ID("watched", id), "Earn", nil, 1))
-			}
-			look := n.Inspect()
-			b.ResetTimer()
-			for range b.N {
-				look.Deepest(10)
-			}
-			b.StopTimer()
-			require.NoError(b, n.Stop(bg))
-		})
-	}
 }
 
 // safe has a handler with a secret. It notes what it takes in the node's *takings.

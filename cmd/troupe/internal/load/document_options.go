@@ -121,7 +121,6 @@ func (r *optionReader) visit(node ast.Node) bool {
 		if fn, ok := callee.(*types.Func); ok {
 			r.follow(fn, node.Args)
 		}
-		return !isORM(callee, "WithComparer")
 	case *ast.Ident:
 		switch obj := r.pkg.TypesInfo.Uses[node].(type) {
 		case *types.Var, *types.Func:

@@ -21,7 +21,7 @@ import (
 // libraries has the available packages with shared code, by their Source.
 type libraries map[string]*model.Library
 
-// availableLibraries returns the libraries that loaded can import. An older module and a vendor folder can
+// availableLibraries returns the libraries that loaded can import. A vendor folder can
 // lack one. The game then gets its own copy of that code.
 func availableLibraries(loaded []*packages.Package) libraries {
 	available := make(libraries)

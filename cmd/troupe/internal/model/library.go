@@ -18,8 +18,7 @@ type Library struct {
 	Actors []string
 }
 
-// Libraries lists the packages with shared code. A game can have an older module than the generator's, so a
-// struct that is added after a release needs a new package.
+// Libraries lists the packages with shared code.
 var Libraries = []*Library{
 	{Path: TroupePath + "/wire/troupewire", Source: TroupePath, Structs: []string{"Ref"}},
 	{Path: TroupePath + "/matchmaking/matchmakingwire", Source: TroupePath + "/matchmaking", Structs: []string{"Event"}},

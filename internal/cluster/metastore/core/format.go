@@ -7,16 +7,18 @@ import (
 	"fmt"
 )
 
-// Rolling upgrades: the log, its commands and its snapshots have one format number. Each version
-// reads its own format and the previous one. Entries and snapshots are written in the active
+// Rolling upgrades: the log, its commands and its snapshots have one format number. Each release
+// reads all earlier formats. Entries and snapshots are written in the active
 // format, which is part of the state. SetActiveFormat raises it when every session and every voter
 // supports the new format (Info.Format). It is never lowered.
 //
 // A node that encounters an unsupported format halts (R7). A new or changed command needs a new Op,
 // and may be proposed only when State.Format is at least the format that introduced it.
+//
+// FormatCurrent is also the newest of transport.BuildVersions. Formats 1 to 3 have the same commands.
 const (
 	FormatOldest  = 1
-	FormatCurrent = 2
+	FormatCurrent = 3
 )
 
 // ErrFormat is wrapped by the errors about a log entry or a snapshot whose
