@@ -173,7 +173,7 @@ func (a *Actor) Do(fn func(ctx context.Context)) error {
 	ok := c.pushEntry(&sysMsg{kind: orderedTurn, isDo: true, run: func(c *cell) {
 		c.whenLeaseLive(func(c *cell) {
 			if c.isInstance(a) {
-				fn((*cellContext)(c))
+				c.runChanges(func() { fn((*cellContext)(c)) })
 			}
 		})
 	}})

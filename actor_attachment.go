@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: MIT
 
-// An actor's instance and its attached documents: the identity of the instance, and the report of changes
+// An actor's instance and its attached documents: the identity of the instance, and the refusal of changes
 // to an orm.Doc that is not loaded, or is a copy. Package orm knows only loaded documents.
 
 package troupe
 
 import (
+	"cmp"
 	"fmt"
+	"log/slog"
 	"math"
 	"unsafe"
 
@@ -32,7 +34,7 @@ func (instanceResolver) StructOf(a *Actor) any {
 	return a.cell.actor
 }
 
-func (instanceResolver) CheckDocuments(a *Actor) { scanDocuments(a.cell, scannedPerFlush) }
+func (instanceResolver) CheckDocuments(a *Actor) error { return findUnsaved(a.cell) }
 
 // SenderOf implements instance.Senders.
 func (instanceResolver) SenderOf(a *Actor) string { return (*causes)(a.cell).code().From }
@@ -70,58 +72,79 @@ func announceFailure(c *cell, failure instance.Failure) {
 	}
 }
 
-// scannedPerFlush bounds the elements of each map and slice that a background save checks.
-const scannedPerFlush = 64
+// scannedPerTurn bounds the elements of each map and slice that the end of a turn checks.
+const scannedPerTurn = 16
 
 // actorStruct returns the address of the actor's struct.
 func actorStruct(actor ActorHolder) unsafe.Pointer {
 	return (*[2]unsafe.Pointer)(unsafe.Pointer(&actor))[1]
 }
 
-// watchUnloaded is called when an instance starts. The fast path for a cell without a cellExt does
-// not call turnEnd, so an actor with documents gets a cellExt, as a load would give it.
+// watchUnloaded is called when an instance starts. Its turns are checked even if it loads no document.
 func watchUnloaded(c *cell) {
 	if c.kind.documentCheck.HasFields() {
 		c.extra()
+		c.observed = true
 	}
 }
 
-// checkUnloaded checks the documents in the actor's fields.
-func checkUnloaded(c *cell) {
-	for _, problem := range c.kind.documentCheck.CheckFields(actorStruct(c.actor)) {
-		logUnsaved(c, problem)
-	}
-}
-
-// scanDocuments checks the documents in the actor's interfaces, and in up to limit elements of each map and slice.
-func scanDocuments(c *cell, limit int) {
+// unsavedDocuments returns the changed documents that no save will write. It checks those in the actor's
+// fields and interfaces, and in up to limit elements of each map and slice.
+func unsavedDocuments(c *cell, limit int) []docfield.Problem {
 	if x := c.ext.Load(); x != nil && x.pending > 0 {
-		return // the actor may have lent a map to the work of Go
+		limit = 0 // the actor may have lent a map to the work of Go
 	}
-	for _, problem := range c.kind.documentCheck.Scan(actorStruct(c.actor), limit) {
-		logUnsaved(c, problem)
+	return c.kind.documentCheck.Check(actorStruct(c.actor), limit)
+}
+
+// findUnsaved returns an error if the running turn has changed a document that no save will write.
+func findUnsaved(c *cell) error {
+	for _, problem := range unsavedDocuments(c, scannedPerTurn) {
+		if problem.CanDiscard() {
+			return unsavedError(c, problem)
+		}
+	}
+	return nil
+}
+
+// discardUnsaved undoes the changes that findUnsaved finds.
+func discardUnsaved(c *cell) {
+	for _, problem := range unsavedDocuments(c, scannedPerTurn) {
+		if problem.CanDiscard() {
+			problem.Discard()
+		}
 	}
 }
 
-// checkAllDocuments is called after OnDeactivate.
+// refuseUnsaved is called before the commit of a step or an atomic handler, which has returned err. It returns
+// the error that rolls the handler back, or nil.
+func refuseUnsaved(c *cell, err error) error {
+	unsaved := findUnsaved(c)
+	if unsaved == nil {
+		return err
+	}
+	discardUnsaved(c)
+	c.logUndone(unsaved)
+	return cmp.Or(err, unsaved)
+}
+
+// checkAllDocuments is called after OnDeactivate. It reports the changes that the ends of turns have not seen.
 func checkAllDocuments(c *cell) {
-	checkUnloaded(c)
-	scanDocuments(c, math.MaxInt)
+	for _, problem := range unsavedDocuments(c, math.MaxInt) {
+		n := c.kind.node
+		n.repeats.Log(n.log, slog.LevelError, "unsaved document of "+c.kind.name, "troupe: an actor has ended with changes that no save can write",
+			"actor", c.ref(), "err", unsavedError(c, problem))
+	}
 }
 
-func logUnsaved(c *cell, problem docfield.Problem) {
-	log := c.kind.node.log
-	if problem.Copied {
-		log.Error("troupe: an actor changed a copy of a document, the changes are not saved",
-			"actor", c.ref(), "field", problem.Field, "type", problem.Data.String(),
-			"remedy", "do not copy or move a loaded orm.Doc; keep a pointer to the struct that contains it")
-		return
+func unsavedError(c *cell, problem docfield.Problem) error {
+	what, remedy := "a document that is not loaded", "call Load or LoadKey of the orm.Doc before its first change"
+	switch {
+	case problem.Copied:
+		what, remedy = "a copy of a document", "do not copy or move a loaded orm.Doc; keep a pointer to the struct that contains it"
+	case !problem.Nested:
+		remedy = fmt.Sprintf("in func (a *%s) OnActivate(ctx context.Context) error, add: if err := a.%s.Load(ctx, a); err != nil { return err }",
+			c.kind.typ.Elem().Name(), problem.Field)
 	}
-	remedy := fmt.Sprintf("in func (a *%s) OnActivate(ctx context.Context) error, add: if err := a.%s.Load(ctx, a); err != nil { return err }",
-		c.kind.typ.Elem().Name(), problem.Field)
-	if problem.Nested {
-		remedy = "call Load or LoadKey of the orm.Doc before its first change"
-	}
-	log.Error("troupe: an actor changed a document that is not loaded, the changes are not saved",
-		"actor", c.ref(), "field", problem.Field, "type", problem.Data.String(), "remedy", remedy)
+	return fmt.Errorf("%w: %s changed %s, the %v in its field %s: %s", ErrBadHandler, c.kind.name, what, problem.Data, problem.Field, remedy)
 }

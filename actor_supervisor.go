@@ -12,11 +12,12 @@ import (
 	"github.com/troupe-go/troupe/internal/instance"
 )
 
-// Directive is the action that a supervisor takes when an actor's handler panics.
+// Directive is the action that a supervisor takes when an actor's handler panics. With each directive, that
+// turn's changes of the actor's documents are undone, and those of earlier turns are saved.
 type Directive uint8
 
 const (
-	// Restart discards the actor's state and creates a new instance, which runs Spawn's init
+	// Restart discards the instance and creates a new instance, which runs Spawn's init
 	// function and OnActivate again. Queued messages are kept. Timers, subscriptions and
 	// children of the old instance end.
 	Restart Directive = iota
@@ -163,13 +164,14 @@ func (c *cell) fail(cause error) {
 	}
 	n := c.kind.node
 	x := c.extra()
+	c.undoChanges()
 	directive, delay := c.kind.supervision.decide(&x.restarts, time.Duration(n.now()))
 	if directive != Resume {
+		c.saveKeptTurns()
 		announceFailure(c, instance.Panic)
 	}
 	switch directive {
 	case Resume:
-		observePanic(c)
 	case Restart:
 		c.kind.count(CountRestarts, 1)
 		n.log.Warn("troupe: restarting actor", "actor", c.ref(), "after", delay, "cause", cause)

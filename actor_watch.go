@@ -141,7 +141,7 @@ func (n *Node) notifyTerminated(watcher, ref Ref, cause error) {
 	c.pushEntry(&sysMsg{kind: orderedTurn, run: func(c *cell) {
 		c.whenLeaseLive(func(c *cell) {
 			if w, ok := c.actor.(TerminationWatcher); ok {
-				w.OnTerminated((*cellContext)(c), ref, cause)
+				c.runChanges(func() { w.OnTerminated((*cellContext)(c), ref, cause) })
 			}
 		})
 	}})

@@ -354,16 +354,12 @@ func takeIn(ctx context.Context, self any, args *takeArgs, reply *Taken) error {
 		describe := func() cause.Cause { return durableCause(a) }
 		defer attribute(c, attribute(c, doing{describe: describe}))
 		defer adoptBounces(c.turn, a)()
+		c.beginChanges()
 		err := admitDurable(c, a)
 		if err == nil {
 			err = c.openTraced(ctx, self, a)
 		}
-		if err != nil {
-			observe(c, cause.DurableFailed)
-		} else {
-			observe(c, cause.TurnEnd)
-		}
-		return err
+		return c.keepAttempt(err)
 	})
 	*reply = taken
 	return err

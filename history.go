@@ -22,8 +22,7 @@ type doing struct {
 	describe func() cause.Cause
 }
 
-// causes is a cell as a cause.Source. Its methods run on the turn. Only Cause may be
-// called unless cell.observed is set.
+// causes is a cell as a cause.Source. Its methods run on the turn.
 type causes cell
 
 // Cause implements cause.Source.
@@ -71,39 +70,6 @@ func funcName(fn func(context.Context)) string {
 	return strings.TrimSuffix(name, "-fm")
 }
 
-func (c *causes) observers(yield func(cause.Observer) bool) {
-	for _, a := range c.ext.Load().attachments {
-		if o, ok := a.(cause.Observer); ok && !yield(o) {
-			return
-		}
-	}
-}
-
-func (c *causes) observe(moment cause.Moment) {
-	for o := range c.observers {
-		o.Observe(moment)
-	}
-}
-
-// handled is called when the handler of e has returned.
-func (c *causes) handled(e *envelope) {
-	info := e.m.Info()
-	if !info.NoHistory {
-		c.observe(cause.TurnEnd)
-		return
-	}
-	for o := range c.observers {
-		o.Skip(info.Name)
-	}
-}
-
-// observe lets the actor's history, if it has one, record the changes so far.
-func observe(c *cell, moment cause.Moment) {
-	if c.observed {
-		(*causes)(c).observe(moment)
-	}
-}
-
 // observeTick tells the actor's views that a timer fires. period is 0 if it fires only once.
 func observeTick(x *cellExt, period time.Duration) {
 	if period == 0 {
@@ -122,29 +88,6 @@ func attribute(c *cell, d doing) (outer doing) {
 		outer, t.doing = t.doing, d
 	}
 	return outer
-}
-
-// observePanic records the changes that a panic has left in an instance that resumes.
-func observePanic(c *cell) {
-	defer attribute(c, attribute(c, doing{kind: cause.Panic}))
-	observe(c, cause.TurnEnd)
-}
-
-// interrupt is called before a handler of a Reentrant actor runs within another, while c.turn is
-// that of the outer handler.
-func interrupt(c *cell) (resume func()) {
-	if !c.observed {
-		return func() {}
-	}
-	var all []func()
-	for o := range (*causes)(c).observers {
-		all = append(all, o.Interrupt())
-	}
-	return func() {
-		for _, resume := range all {
-			resume()
-		}
-	}
 }
 
 // stepCause describes a step of the actor that has the request.

@@ -44,7 +44,8 @@ var ErrEdited = errors.New("troupe: the field has another value by now")
 func (i Inspector) Edit(ctx context.Context, ref Ref, field string, old json.RawMessage, next Text) error {
 	return i.onField(ctx, ref, field, func(c *cell, f *docField, now reflect.Value) error {
 		defer attribute(c, attribute(c, doing{describe: func() cause.Cause { return editCause(ctx) }}))
-		defer observe(c, cause.TurnEnd) // a failed save restores the field
+		c.beginChanges()
+		defer func() { _ = c.keepChanges() }() // a failed save has restored the field
 		if err := f.checkUnchanged(field, now, old); err != nil {
 			return err
 		}

@@ -18,7 +18,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/troupe-go/troupe/internal/cause"
 	"github.com/troupe-go/troupe/internal/core/mpsc"
 	"github.com/troupe-go/troupe/internal/turnstile"
 )
@@ -130,7 +129,6 @@ func (c *cell) runOneSystem(m *sysMsg) {
 	} else {
 		c.runGameTurn(m.run)
 	}
-	observe(c, cause.TurnEnd)
 }
 
 // runGameTurn runs a timer, a continuation or a function of Do. Like a message, it waits while a hot fix is

@@ -20,7 +20,6 @@ import (
 	"runtime"
 	"sync"
 
-	"github.com/troupe-go/troupe/internal/cause"
 	"github.com/troupe-go/troupe/internal/cluster/metastore"
 	"github.com/troupe-go/troupe/internal/core/mpsc"
 	"github.com/troupe-go/troupe/internal/instance"
@@ -41,8 +40,8 @@ func (c *cell) stamp() *meta {
 	return m
 }
 
-// failFirst makes the failure of a handler the next entry of the system lane. An earlier entry, such as
-// a flush, could save the handler's unfinished changes. The caller must be the consumer.
+// failFirst makes the failure of a handler the next entry of the system lane. An earlier entry would
+// run on the failed instance. The caller must be the consumer.
 func (c *cell) failFirst(cause *panicError) {
 	failure := &sysMsg{run: func(c *cell) { c.fail(cause) }}
 	wasEmpty := c.sys.CompareAndSwap(nil, failure)
@@ -472,14 +471,8 @@ func (k *kind) endRun(turns int, sampled *runSample) {
 // turnEnd runs the attachments, such as documents to be saved.
 func (c *cell) turnEnd() {
 	x := c.ext.Load()
-	if x == nil || c.state != stateActive {
-		return
-	}
-	if len(x.attachments) > 0 {
+	if x != nil && c.state == stateActive && len(x.attachments) > 0 {
 		c.endAttachments(x)
-	}
-	if c.kind.documentCheck.HasFields() {
-		checkUnloaded(c)
 	}
 }
 
@@ -494,7 +487,6 @@ func (c *cell) endAttachments(x *cellExt) {
 	for _, a := range x.attachments {
 		a.TurnEnd()
 	}
-	observe(c, cause.BatchEnd)
 }
 
 // runOne is the fast path of run for a plain cell that was passed to the worker with a message,
@@ -615,9 +607,10 @@ func (c *cell) serve(t *runner, e *envelope) {
 	}
 	if m == nil {
 		t.at = e
+		c.beginChanges()
 		reply, err := e.m.invoke((*cellContext)(c), c.actor, e, &t.scratch)
 		if c.observed {
-			(*causes)(c).handled(e)
+			err = c.keepHandled(e, err)
 		}
 		t.at, t.deferred = nil, nil
 		if reply != nil {
@@ -648,9 +641,10 @@ func (c *cell) serve(t *runner, e *envelope) {
 		room = nil
 	}
 	t.meta, t.at = m, e
+	c.beginChanges()
 	reply, err := e.m.invoke(ctx, c.actor, e, room)
 	if c.observed {
-		(*causes)(c).handled(e)
+		err = c.keepHandled(e, err)
 	}
 	t.meta, t.at, e.meta = nil, nil, nil
 	t.endSpan(err)
@@ -695,6 +689,7 @@ func (c *cell) guard(t *runner) {
 	}
 	t.exited = newPanicError(c, e.m.Info().Name, recover())
 	t.at = nil
+	c.undoChanges()
 	t.endSpan(t.exited)
 	if t.deferred != nil {
 		t.endDeferral(t.exited)
@@ -761,6 +756,7 @@ func (c *cell) invoke(ctx context.Context, t *runner, room *scratch) (reply poin
 			t.at = nil
 			t.exited = newPanicError(c, t.env.m.Info().Name, recover())
 			err = t.exited
+			c.undoChanges()
 		}
 		t.endSpan(err)
 	}()
@@ -768,9 +764,10 @@ func (c *cell) invoke(ctx context.Context, t *runner, room *scratch) (reply poin
 		ctx = c.traceTurn(ctx, t, &t.env, t.meta, false)
 	}
 	t.at = &t.env
+	c.beginChanges()
 	reply, err = t.env.m.invoke(ctx, c.actor, &t.env, room)
 	if c.observed {
-		(*causes)(c).handled(&t.env)
+		err = c.keepHandled(&t.env, err)
 	}
 	t.at = nil
 	return reply, err

@@ -372,6 +372,7 @@ func (c *cell) runTimerFunc(fn func(ctx context.Context)) {
 			return
 		}
 		p := newPanicError(c, "timer", recover())
+		c.undoChanges()
 		t.endSpan(p)
 		t.exited = p
 		if p.recovered {
@@ -383,8 +384,9 @@ func (c *cell) runTimerFunc(fn func(ctx context.Context)) {
 	if n := c.kind.node; n.cfg.Tracer != nil {
 		ctx = t.enter(ctx, n.sampleSpan(&SpanInfo{Kind: SpanTimer, To: c.ref()}))
 	}
+	c.beginChanges()
 	fn(ctx)
-	observe(c, cause.TurnEnd)
+	_ = c.keepChanges() // it logs the error, and no caller waits
 	finished = true
 }
 

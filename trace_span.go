@@ -8,8 +8,6 @@ package troupe
 import (
 	"context"
 	"time"
-
-	"github.com/troupe-go/troupe/internal/cause"
 )
 
 // span is traced work. On a node without a Tracer it only carries the parent's trace context.
@@ -247,10 +245,7 @@ func (c *cell) continueSpan(s *span, fn func()) {
 		t.span = s
 		defer func() { t.span = nil }()
 	}
-	fn()
-	if s != nil && cause.IsAction(s.trace) {
-		observe(c, cause.TurnEnd) // while the turn has the span
-	}
+	c.runChanges(fn)
 }
 
 // postTraced puts a durable message or an event into an outbox. parent may be nil.

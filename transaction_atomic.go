@@ -56,7 +56,7 @@ func RunAtomic(ctx context.Context, actor ActorHolder, handler func(ctx context.
 		x.uncommitted.Store(uint32(byNothing))
 		save.EndAtomic(keep)
 	}()
-	if err := handler(ctx); err != nil {
+	if err := refuseUnsaved(c, handler(ctx)); err != nil {
 		return err
 	}
 	keep, err = save.CommitAtomic(ctx)
@@ -81,7 +81,7 @@ func runNested(ctx context.Context, c *cell, save txn.Atomic, handler func(ctx c
 			rollBack()
 		}
 	}()
-	err = handler(ctx)
+	err = refuseUnsaved(c, handler(ctx))
 	succeeded = err == nil
 	return err
 }

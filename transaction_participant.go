@@ -123,6 +123,7 @@ func runStep(ctx context.Context, c *cell, s Step, describe func() cause.Cause) 
 		x.uncommitted.Store(uint32(byNothing))
 		if v := recover(); v != nil {
 			p := newPanicError(c, s.method, v)
+			discardUnsaved(c)
 			if guardOf(c) == nil { // the restart of a room would undo the unsaved moves of its other players
 				c.pushSystem(func(c *cell) { c.fail(p) })
 			}
@@ -131,8 +132,9 @@ func runStep(ctx context.Context, c *cell, s Step, describe func() cause.Cause) 
 	}()
 	defer attribute(c, attribute(c, doing{describe: describe}))
 	reply, err := m.invoke(ctx, c.actor, &e, nil)
-	if m.putReply(reply); err == nil {
-		observe(c, cause.StepEnd)
+	m.putReply(reply)
+	if err = refuseUnsaved(c, err); err == nil {
+		c.endStep()
 	}
 	return err
 }

@@ -150,7 +150,9 @@ func (c *cell) runActivate() (err error) {
 				s.Activated()
 			}
 		}
-		observe(c, cause.TurnEnd)
+	}
+	if err := c.keepChanges(); err != nil {
+		return err
 	}
 	if visit.Provisional() {
 		c.extra().wakeup = visit
@@ -429,7 +431,7 @@ func (c *cell) terminateCell(reason Counter, err error) {
 func (c *cell) runDeactivate(mayStay bool) (err error) {
 	defer func() {
 		if v := recover(); v != nil {
-			err = errors.Join(err, newPanicError(c, "OnDeactivate", v))
+			err = errors.Join(err, newPanicError(c, "Deactivate", v))
 		}
 	}()
 	d, hasHook := c.actor.(Deactivator)
@@ -441,8 +443,7 @@ func (c *cell) runDeactivate(mayStay bool) (err error) {
 	defer ctx.end()
 	defer attribute(c, attribute(c, doing{kind: cause.Deactivate}))
 	if hasHook && !isIncomplete(c) {
-		err = d.OnDeactivate(ctx)
-		if observe(c, cause.TurnEnd); err != nil && mayStay {
+		if err = c.runOnDeactivate(ctx, d); err != nil && mayStay {
 			return err
 		}
 	}
@@ -452,6 +453,18 @@ func (c *cell) runDeactivate(mayStay bool) (err error) {
 		}
 	}
 	checkAllDocuments(c)
+	return err
+}
+
+// runOnDeactivate runs the hook as a turn, so that its panic does not prevent the last save.
+func (c *cell) runOnDeactivate(ctx context.Context, d Deactivator) (err error) {
+	defer func() {
+		if v := recover(); v != nil {
+			err = newPanicError(c, "OnDeactivate", v)
+			c.undoChanges()
+		}
+	}()
+	c.runChanges(func() { err = d.OnDeactivate(ctx) })
 	return err
 }
 

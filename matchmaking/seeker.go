@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/userjson"
 )
 
@@ -126,7 +127,7 @@ func (s *seekerCore) Search(ctx context.Context, queue string, ticket any, party
 	case !repeated:
 		return ErrSearching
 	}
-	return s.opts.Save(ctx)
+	return s.opts.Save(private.SaveNow(ctx))
 }
 
 func (s *seekerCore) newSearch(queue string, ticket any, party []troupe.Ref) (State, error) {
@@ -216,7 +217,7 @@ func (s *seekerCore) Cancel(ctx context.Context) error {
 	case s.state.Waiting():
 		s.set(State{})
 	}
-	return s.opts.Save(ctx)
+	return s.opts.Save(private.SaveNow(ctx))
 }
 
 // cancelOffer lets the match decide between the cancellation and its own beginning.
@@ -229,7 +230,7 @@ func (s *seekerCore) cancelOffer(ctx context.Context) error {
 	if aborted {
 		s.set(State{})
 	}
-	if err := s.opts.Save(ctx); err != nil || aborted {
+	if err := s.opts.Save(private.SaveNow(ctx)); err != nil || aborted {
 		return err
 	}
 	return ErrMatched
@@ -249,7 +250,7 @@ func (s *seekerCore) Leave(ctx context.Context, match string) error {
 		s.aborts = 0
 		s.set(State{})
 	}
-	return s.opts.Save(ctx)
+	return s.opts.Save(private.SaveNow(ctx))
 }
 
 // Handle processes an event. The player's handler Matchmaking must return its error.
@@ -288,7 +289,7 @@ func (s *seekerCore) Handle(ctx context.Context, e Event) error {
 		return fmt.Errorf("%w: unknown matchmaking event %d", troupe.ErrBadArguments, e.Kind)
 	}
 	// A repeated event also saves, because the save of its first delivery may have failed.
-	return s.opts.Save(ctx)
+	return s.opts.Save(private.SaveNow(ctx))
 }
 
 // set begins or ends a search or a seat.

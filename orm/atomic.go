@@ -100,9 +100,6 @@ func (p *participant) EndAtomic(keep bool) {
 		p.rollBackAtomic()
 		return
 	}
-	if u.mail != nil {
-		u.mail.saves++ // a durable message that is being handled has had its effect
-	}
 	p.markSent()
 	if u.settled() {
 		_ = u.settle() // CommitAtomic has returned the error

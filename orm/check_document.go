@@ -81,7 +81,15 @@ func (c *documentChecker) checkCurrent() error {
 			return err
 		}
 	}
-	return c.checkSize(len(c.row.Data))
+	size := len(c.row.Data)
+	if size > c.maxBytes {
+		doc := c.typ.newShadow()
+		if _, err := c.typ.decode(c.row.Schema, c.row.Data, doc); err != nil {
+			return err
+		}
+		size = c.typ.limitedSize(doc, size, c.maxBytes)
+	}
+	return c.checkSize(size)
 }
 
 func (c *documentChecker) checkOlder() error {

@@ -38,6 +38,7 @@ import (
 // store implements FenceLater, one that writes fences. Other goroutines occasionally check for
 // renamed kinds, and remove the rows of actors that were never stored.
 type DB struct {
+	baselines sync.Pool // of *baseline
 	identityHolder
 	privateHolder
 
@@ -94,8 +95,6 @@ type DB struct {
 	renames renames
 	// hasUnknown holds each *Type whose unknown members have been logged.
 	hasUnknown syncmap.Map
-	// overwritten holds each *Type that checkOverwritten has logged.
-	overwritten syncmap.Map
 	// sharingChecks maps each *Type that was saved to its *sharingCheck.
 	sharingChecks syncmap.Map
 	// links is the table of links of history. It is nil unless a type has marked fields.

@@ -67,7 +67,7 @@ func (d *Doc[T]) Use(db *DB) { d.core.db = db }
 //
 // Load fails with ErrFenced if a newer owner has loaded the document, with ErrBacklog while the
 // database is behind, with ErrNewer, ErrUpgrade or ErrData if the stored document does not match T,
-// or with an error of the database.
+// with ErrNotLoaded if Data was changed before the load, or with an error of the database.
 func (d *Doc[T]) Load(ctx context.Context, owner Owner) error {
 	return d.core.Load(ctx, owner, reflect.TypeFor[T](), unsafe.Pointer(&d.Data))
 }
@@ -129,11 +129,12 @@ func (d *docCore) LoadKey(ctx context.Context, owner Owner, key string, goType r
 	if err := db.checkLoadInStep(owner, ownerKey); err != nil {
 		return fmt.Errorf("load %s %s: %w", typ.name, key, err)
 	}
-	if err := db.awaitEarlier(ctx, owner, ownerKey, typ, key); err != nil {
+	if err := db.awaitEarlier(ctx, owner, ownerKey, typ, key, data); err != nil {
 		return fmt.Errorf("load %s %s: %w", typ.name, key, err)
 	}
-	if d.unit == nil {
-		db.checkOverwritten(typ, ownerKey, data)
+	if d.unit == nil && hasValues(typ, data) {
+		return fmt.Errorf("load %s %s: %w: Data was changed before the load, which would replace it; assign to Data only after Load",
+			typ.name, key, ErrNotLoaded)
 	}
 	spanned, end := startSpan(ctx, owner, "load", typ)
 	b, err := db.load(spanned, typ, owner, key, data)
@@ -147,7 +148,8 @@ func (d *docCore) LoadKey(ctx context.Context, owner Owner, key string, goType r
 		return err
 	}
 	d.unit, d.doc, d.loadedAt = u, b, b.live
-	b.holder = &d.doc
+	b.holder = d
+	u.joinTurn(b)
 	if b.install != nil {
 		b.install.unit.Store(u)
 		if b.install.lost() { // the fence was refused before the store above, so u was not notified
@@ -186,7 +188,7 @@ func (db *DB) adopt(ctx context.Context, owner Owner, ownerKey string, b *bindin
 
 // awaitEarlier waits for the writes that must precede a load by owner: the last write of the previous
 // activation, or the fences of the documents that owner has already loaded.
-func (db *DB) awaitEarlier(ctx context.Context, owner Owner, ownerKey string, typ *Type, key string) error {
+func (db *DB) awaitEarlier(ctx context.Context, owner Owner, ownerKey string, typ *Type, key string, data unsafe.Pointer) error {
 	db.mu.Lock()
 	u := db.units[ownerKey]
 	db.mu.Unlock()
@@ -199,6 +201,9 @@ func (db *DB) awaitEarlier(ctx context.Context, owner Owner, ownerKey string, ty
 		return errReplaced
 	case u.has(typ, key):
 		return ErrLoaded
+	}
+	if i := slices.IndexFunc(u.docs, func(b *binding) bool { return b.live == data }); i >= 0 {
+		return u.docs[i].overwrittenError()
 	}
 	return u.awaitOwnFences(ctx)
 }
@@ -268,7 +273,7 @@ func (db *DB) load(ctx context.Context, typ *Type, owner Owner, key string, live
 	pacer.Loaded(len(row.Data))
 	db.stats.add(CountLoads, 1)
 	db.cfg.Metrics.Observe(SampleLoadSeconds, time.Since(start).Seconds())
-	b := &binding{typ: typ, key: key, live: live, shadow: typ.newShadow(), token: row.Token, rowToken: row.Token, install: in}
+	b := &binding{typ: typ, key: key, live: live, shadow: typ.newShadow(), token: row.Token, rowToken: row.Token, install: in, maxBytes: unknownSize}
 	typ.setZero(live)
 	if row.Data == nil || private.SkipsData(ctx) {
 		b.unused = isUnused(&row, false)
@@ -324,11 +329,11 @@ func fenceOf(owner Owner) (Fence, error) {
 //
 // If Save fails, the documents stay dirty. ErrUnsaved means that ctx ended first; the write
 // continues. ErrTooLarge and ErrValue mean that one document cannot be stored, and that no document
-// was saved. ErrFenced means that a newer owner exists and that this actor is being stopped. ErrNotLoaded
+// was saved. Unless the handler corrects that, its turn is undone. ErrFenced means that a newer owner exists and that this actor is being stopped. ErrNotLoaded
 // means that the Doc is not loaded, or is a copy that differs from the loaded Doc.
 //
-// In an atomic handler, Save and Delete return nil at once, and the write follows when the handler
-// has succeeded; see "Atomic handlers" in docs/reference/persistence.md.
+// In an atomic handler and in the handler of a durable message, Save and Delete return nil at once. The
+// write follows when the handler has succeeded; see "Atomic handlers" in docs/reference/persistence.md.
 //
 // Save does not create a deleted actor again that was only activated for a visit; see "Stored
 // and deleted actors" in docs/reference/persistence.md.
@@ -346,8 +351,11 @@ func (d *docCore) save(ctx context.Context, operation string, data unsafe.Pointe
 	if err := d.doc.checkCopy(data); err != nil {
 		return err
 	}
-	if d.unit.inAtomic() {
+	if d.unit.defersSaves(ctx, d.doc) {
 		return nil
+	}
+	if err := d.unit.checkOtherDocuments(); err != nil {
+		return err
 	}
 	ctx, end := startSpan(ctx, d.unit.owner, operation, d.doc.typ)
 	d.unit.visit.keepIfStored()
@@ -422,8 +430,11 @@ func (d *docCore) Release(ctx context.Context, data unsafe.Pointer) error {
 // read the newest state, because values from b may end up in the owner's other documents.
 func (u *unit) release(ctx context.Context, b *binding) error {
 	u.visit.keepIfStored()
-	if err := u.save(ctx); err != nil {
-		return err
+	wasOnlyRead := u.turn.isAttempt && u.tx == nil && (u.sent == nil || !u.sent.has(b)) && !b.changed()
+	if !wasOnlyRead { // a save would commit the attempt
+		if err := u.save(ctx); err != nil {
+			return err
+		}
 	}
 	if err := u.awaitFence(ctx, b); err != nil {
 		return fmt.Errorf("release %s %s: %w", b.typ.name, b.key, err)
@@ -437,6 +448,8 @@ func (u *unit) letGo(b *binding) {
 		u.mail.close()
 		u.mail = nil
 	}
+	u.db.releaseBaseline(b.baseline)
+	b.baseline = nil
 	u.docs = slices.DeleteFunc(u.docs, func(other *binding) bool { return other == b })
 }
 
@@ -451,16 +464,9 @@ func (d *docCore) Watch(w shadow.Watcher) (shadow.Subject, error) {
 	case d.doc.watcher != nil:
 		return shadow.Subject{}, fmt.Errorf("%w: %s is already used by another view", ErrConfig, d.doc.typ.name)
 	}
-	b, u := d.doc, d.unit
+	b := d.doc
 	b.watcher = w
-	return shadow.Subject{
-		Type: b.typ.goType, Live: b.live, Shadow: b.shadow,
-		Stale: func() {
-			if b.stale = true; u.history != nil { // O4: the shadow is ahead of the database
-				u.history.viewed = true
-			}
-		},
-	}, nil
+	return shadow.Subject{Type: b.typ.goType, Live: b.live, Shadow: b.shadow, Document: b}, nil
 }
 
 // MarkDirty makes the next save write the document even if nothing has changed. Use it to create a

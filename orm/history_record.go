@@ -75,10 +75,20 @@ func (r *recorder) reset(doc unsafe.Pointer) {
 	r.sums = nil
 }
 
+// dropAfter removes the entries of an undone turn, which began at count. doc is the restored document.
+func (r *recorder) dropAfter(count uint64, doc unsafe.Pointer) {
+	r.deleting = false
+	if r.count != count {
+		r.pending = slices.DeleteFunc(r.pending, func(e entry) bool { return e.count > count })
+		r.setSent(r.sent)
+		r.reset(doc)
+	}
+}
+
 // differs reports whether diff may find a change. It runs after every turn, and does not allocate.
-func (r *recorder) differs(doc unsafe.Pointer) bool {
+func (r *recorder) differs(doc unsafe.Pointer, unchanged shadow.Filter) bool {
 	for i := range r.typ.marked {
-		if f := &r.typ.marked[i]; !f.plan.Equal(f.in(doc), f.in(r.shadow)) {
+		if f := &r.typ.marked[i]; !unchanged.Equal(f.plan, f.offset, doc, r.shadow) {
 			return true
 		}
 	}
@@ -87,7 +97,7 @@ func (r *recorder) differs(doc unsafe.Pointer) bool {
 
 // diff returns the changes of doc since the last call, as a record without time and cause. It reports
 // false if there are none. It also does so for a value that cannot be saved, and then changes nothing.
-func (r *recorder) diff(doc unsafe.Pointer) (rec journal.Record, ok bool) {
+func (r *recorder) diff(doc unsafe.Pointer, unchanged shadow.Filter) (rec journal.Record, ok bool) {
 	t := r.typ
 	if r.sums == nil {
 		r.sums = make([]uint64, len(t.marked))
@@ -99,7 +109,7 @@ func (r *recorder) diff(doc unsafe.Pointer) (rec journal.Record, ok bool) {
 	sums, changed := slices.Clone(r.sums), make([]*markedField, 0, 8)
 	for i := range t.marked {
 		f := &t.marked[i]
-		if f.plan.Equal(f.in(doc), f.in(r.shadow)) {
+		if unchanged.Equal(f.plan, f.offset, doc, r.shadow) {
 			continue
 		}
 		if sums[i], ok = f.plan.Sum(f.in(doc)); ok {
@@ -111,8 +121,9 @@ func (r *recorder) diff(doc unsafe.Pointer) (rec journal.Record, ok bool) {
 		changed = append(changed, f)
 	}
 	for _, f := range changed {
-		f.plan.Copy(f.in(r.shadow), f.in(doc))
+		unchanged.Copy(f.plan, f.offset, r.shadow, doc)
 	}
+	unchanged.Done()
 	rec = journal.Record{Changes: d.changes, Items: d.moves(), Deleted: r.deleting, Was: t.sumOf(r.sums), Is: t.sumOf(sums)}
 	r.sums, r.deleting = sums, false
 	return rec, len(rec.Changes) > 0 || rec.Deleted
@@ -271,7 +282,7 @@ func (r *recorder) merge(doc unsafe.Pointer, keep int) error {
 	}
 	net := recorder{typ: r.typ, shadow: r.typ.newShadow()}
 	net.reset(state.doc)
-	rec, _ := net.diff(after.doc)
+	rec, _ := net.diff(after.doc, shadow.Filter{})
 	first, last := &records[0], r.pending[end-1]
 	if rec.Was != first.Was || rec.Is != records[len(records)-1].Is {
 		return errors.New("the entries do not lead to the document")

@@ -13,6 +13,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/cause"
 	"github.com/troupe-go/troupe/internal/journal"
+	"github.com/troupe-go/troupe/internal/shadow"
 )
 
 // The limits of a document's unsent entries.
@@ -48,16 +49,13 @@ func (d *docCore) Because(reason string) {
 	h.reason = reason
 }
 
-// historyObserver is the cause.Observer of an owner that has a document with marked fields. It belongs to
+// historyObserver records the changes of an owner that has a document with marked fields. It belongs to
 // the owner's turn. The methods that unit calls do nothing on a nil receiver.
 type historyObserver struct {
-	unit   *unit
-	source cause.Source // nil if the owner is not an actor
+	unit *unit
 	turnNotes
 	// skipped are the handlers that have ended without a comparison since the last one.
 	skipped []string
-	// viewed: a view has found changes, so its callbacks may have made more.
-	viewed bool
 	// flushScheduled: an early flush is scheduled.
 	flushScheduled bool
 }
@@ -89,34 +87,22 @@ func (u *unit) openHistory(b *binding) {
 	b.history = u.db.newRecorder(b, u.key)
 	if u.history == nil {
 		u.history = &historyObserver{unit: u}
-		u.owner.Attach(u.history)
 	}
 }
 
-// TurnEnd implements troupe.Attachment.
-func (*historyObserver) TurnEnd() {}
-
-// Deactivate implements troupe.Attachment. The unit saves the entries.
-func (*historyObserver) Deactivate(context.Context) error { return nil }
-
-// Bind implements cause.Observer.
-func (h *historyObserver) Bind(source cause.Source) { h.source = source }
-
-// Observe implements cause.Observer.
-func (h *historyObserver) Observe(moment cause.Moment) {
-	if moment == cause.BatchEnd && !h.viewed {
-		return
-	}
-	if moment == cause.DurableFailed {
-		h.sent = nil
-	}
-	if h.capture(); moment != cause.StepEnd {
+// endTurn records the changes of a turn.
+func (h *historyObserver) endTurn() {
+	if h != nil {
+		h.capture()
 		h.turnNotes = turnNotes{}
 	}
 }
 
-// Skip implements cause.Observer.
-func (h *historyObserver) Skip(handler string) {
+// skip replaces endTurn for a handler that is marked //troupe:nohistory.
+func (h *historyObserver) skip(handler string) {
+	if h == nil {
+		return
+	}
 	h.turnNotes = turnNotes{}
 	if db := h.unit.db; db.cfg.CheckNoHistory && h.capture() {
 		db.log.Error("orm: a handler marked //troupe:nohistory changed a field that is tagged history", "owner", h.unit.key, "method", handler)
@@ -125,8 +111,11 @@ func (h *historyObserver) Skip(handler string) {
 	}
 }
 
-// Interrupt implements cause.Observer.
-func (h *historyObserver) Interrupt() (resume func()) {
+// interrupt separates the changes of an outer handler from those of an inner one.
+func (h *historyObserver) interrupt() (resume func()) {
+	if h == nil {
+		return func() {}
+	}
 	h.capture()
 	outer := h.turnNotes
 	h.turnNotes = turnNotes{}
@@ -155,25 +144,31 @@ func (h *historyObserver) capture() (found bool) {
 		return false
 	}
 	for _, b := range h.unit.docs {
-		if b.history != nil && b.history.differs(b.content()) && !b.absent() {
-			found = h.record(b) || found
+		if b.history == nil {
+			continue
+		}
+		unchanged := b.filter(forHistory)
+		if !b.history.differs(b.content(), unchanged) {
+			unchanged.Done()
+		} else if !b.absent() {
+			found = h.record(b, unchanged) || found
 		}
 	}
-	if h.viewed, h.skipped = false, h.skipped[:0]; found {
+	if h.skipped = h.skipped[:0]; found {
 		h.sent = nil
 	}
 	return found
 }
 
-func (h *historyObserver) record(b *binding) bool {
+func (h *historyObserver) record(b *binding, unchanged shadow.Filter) bool {
 	r := b.history
-	rec, ok := r.diff(b.content())
+	rec, ok := r.diff(b.content(), unchanged)
 	if !ok {
 		return false
 	}
 	why := cause.Cause{Kind: cause.Background}
-	if h.source != nil {
-		why = h.source.Cause()
+	if source := h.unit.source; source != nil {
+		why = source.Cause()
 	}
 	rec.Cause, rec.Handler, rec.From, rec.With = string(why.Kind), why.Handler, why.From, why.With
 	rec.Action, rec.Reason, rec.Skipped = why.Action, h.reason, h.skipped
@@ -243,6 +238,11 @@ func (h *historyObserver) trim(b *binding) {
 func (h *historyObserver) beforeWrite() {
 	if h == nil {
 		return
+	}
+	for _, b := range h.unit.docs {
+		if b.baseline != nil {
+			b.baseline.isCurrent = false // H3 also holds for a change outside of a turn
+		}
 	}
 	h.capture()
 	for _, b := range h.unit.docs {

@@ -21,7 +21,7 @@ const lossMessage = "its last changes are lost"
 
 func loadField(ctx context.Context, p *modular) error { return p.field.doc.Load(ctx, p) }
 
-func TestUnloadedModuleIsReported(t *testing.T) {
+func TestChangeOfAnUnloadedModuleFails(t *testing.T) {
 	for field, add := range map[string]func(*modular, *goldModule){
 		"pointer":  func(p *modular, m *goldModule) { p.pointer = m },
 		"single":   func(p *modular, m *goldModule) { p.single = m },
@@ -38,10 +38,12 @@ func TestUnloadedModuleIsReported(t *testing.T) {
 			w.change(func(p *modular) { add(p, m) })
 			require.Empty(t, w.logged())
 			for range 2 {
-				w.change(func(*modular) { m.earn() })
-				require.Equal(t, 1, strings.Count(w.logged(), "a document that is not loaded"))
+				err := w.run(1, func(context.Context, *modular) error { m.earn(); return nil })
+				require.ErrorIs(t, err, troupe.ErrBadHandler)
+				require.Zero(t, m.doc.Data.Gold)
 			}
-			require.Contains(t, w.logged(), "field="+field)
+			require.Contains(t, w.logged(), "a document that is not loaded")
+			require.Contains(t, w.logged(), "its field "+field)
 		})
 	}
 	inModularWorld(t, "end of a long slice", func(t *testing.T, w *modularWorld) {
@@ -50,7 +52,7 @@ func TestUnloadedModuleIsReported(t *testing.T) {
 			p.values[999].earn()
 			p.Passivate()
 		})
-		require.Contains(t, w.logged(), "field=values")
+		require.Contains(t, w.logged(), "its field values")
 	})
 	inModularWorld(t, "a map with a mutex is not read", func(t *testing.T, w *modularWorld) {
 		w.change(func(p *modular) {
@@ -69,16 +71,20 @@ func TestLostChangesAreReported(t *testing.T) {
 		}))
 		w.change(func(p *modular) { p.values = append(p.values, goldModule{}) })
 		require.Empty(t, w.logged())
-		w.change(func(p *modular) { p.values[0].earn() })
+		require.ErrorIs(t, w.run(1, func(_ context.Context, p *modular) error { p.values[0].earn(); return nil }), troupe.ErrBadHandler)
 		require.Contains(t, w.logged(), "changed a copy of a document")
-		require.ErrorIs(t, w.run(1, func(ctx context.Context, p *modular) error { return p.values[0].doc.Save(ctx) }), orm.ErrNotLoaded)
+		require.ErrorIs(t, w.run(1, func(ctx context.Context, p *modular) error {
+			require.Zero(t, p.values[0].doc.Data.Gold)
+			p.values[0].earn()
+			return p.values[0].doc.Save(ctx)
+		}), orm.ErrNotLoaded)
 	})
 	inModularWorld(t, "changed before the load", func(t *testing.T, w *modularWorld) {
-		require.NoError(t, w.run(1, func(ctx context.Context, p *modular) error {
+		require.ErrorContains(t, w.run(1, func(ctx context.Context, p *modular) error {
 			p.field.earn()
 			return loadField(ctx, p)
-		}))
-		require.Contains(t, w.logged(), "changed before its load")
+		}), "changed before the load")
+		require.NoError(t, w.run(1, loadField))
 	})
 	inModularWorld(t, "loaded by another actor", func(t *testing.T, w *modularWorld) {
 		w.activate = func(ctx context.Context, p *modular) error { return p.field.doc.LoadKey(ctx, p, "treasury") }
@@ -116,14 +122,13 @@ func TestOverwrittenDocKeepsItsStoredDocument(t *testing.T) {
 	reset := func(_ context.Context, p *modular) error { p.values[0] = goldModule{}; return nil }
 	for name, test := range map[string]struct {
 		overwrite func(context.Context, *modular) error
-		want      error
 	}{
 		"reset":   {overwrite: reset},
 		"swapped": {overwrite: func(_ context.Context, p *modular) error { slices.Reverse(p.values); return nil }},
 		"used for another key": {overwrite: func(ctx context.Context, p *modular) error {
 			return errors.Join(reset(ctx, p), p.values[0].doc.LoadKey(ctx, p, "c"))
 		}},
-		"in an atomic handler": {want: orm.ErrNotLoaded, overwrite: func(ctx context.Context, p *modular) error {
+		"in an atomic handler": {overwrite: func(ctx context.Context, p *modular) error {
 			return troupe.RunAtomic(ctx, p, func(ctx context.Context) error { return reset(ctx, p) })
 		}},
 	} {

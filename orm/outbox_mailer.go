@@ -35,7 +35,6 @@ type mailer struct {
 	field  *Outbox // in the document
 	relay  outboxRelay
 	timer  *time.Timer // fires at the next reminder; nil if none is scheduled
-	saves  int         // calls of unit.save
 	packed uint64      // sequence number of the last message that was included in a write
 	// keepUntil is when the row of a deleted document is due for removal, in microseconds since 1970.
 	// Until then the queue may redeliver a message, deliver a reminder, or compare a sent message with the
@@ -183,7 +182,7 @@ func usageOf(letters []troupe.Letter) (immediate, reminders usage) {
 
 // Withdraw implements troupe.Postbox. match sees the current name of a renamed kind.
 func (m *mailer) Withdraw(match func(*troupe.Letter) bool) int {
-	var rest []troupe.Letter // a new slice, because handle may restore the old one
+	var rest []troupe.Letter // a new slice, because a baseline may have the old one
 	for _, l := range m.box.Out {
 		renamed := l
 		renamed.To.Kind, _ = m.unit.db.KindNames(l.To.Kind)
@@ -226,35 +225,36 @@ func (m *mailer) Take(ctx context.Context, letters []troupe.Arrival, handle func
 	return taken, nil
 }
 
-// handle processes one message. It advances the offset first, so that a save
-// inside the handler includes the offset. If the handler fails without saving,
-// handle restores the offset, and discards the handler's messages unless a
-// write already contains them.
+// handle processes one message. It advances the offset first, so that a commit inside the handler
+// includes the offset. Without such a commit, a failure undoes the offset together with the handler's changes.
 func (m *mailer) handle(l *troupe.Arrival, handle func(*troupe.Arrival) error) error {
+	u := m.unit
 	if !l.Skip {
-		m.unit.visit.keepFor(l.Method)
+		u.visit.keepFor(l.Method)
 	}
-	before, saves := m.box, m.saves
+	u.beginAttempt()
 	m.box.advance(l)
 	m.copyToDocument()
 	err := handle(l)
-	if err == nil {
-		return nil
+	if err != nil {
+		u.UndoAttempt()
 	}
-	if m.saves != saves {
-		// The handler's changes are in the database or in flight. A redelivery
-		// would apply them twice.
-		m.unit.db.log.Error("orm: durable handler failed after saving, message counts as processed",
-			"actor", m.unit.key, "method", l.Method, "from", l.From, "err", err)
-		return nil
+	u.KeepTurn("")
+	if err == nil || m.box.isNew(l) {
+		return err
 	}
-	m.box.In, m.box.Partitions, m.box.InPartition = before.In, before.Partitions, before.InPartition
-	if m.packed <= before.Sent {
-		m.box.Sent, m.box.SentAt = before.Sent, before.SentAt
-		m.put(before.Out)
+	// A redelivery would apply the committed changes twice.
+	u.db.log.Error("orm: durable handler failed after a commit, message counts as processed",
+		"actor", u.key, "method", l.Method, "from", l.From, "err", err)
+	return nil
+}
+
+// sentLetters returns the number of the owner's last durable message.
+func (u *unit) sentLetters() uint64 {
+	if u.mail == nil {
+		return 0
 	}
-	m.copyToDocument()
-	return err
+	return u.mail.box.Sent
 }
 
 // numbered returns a copy of the messages that have a sequence number, which
@@ -385,7 +385,7 @@ func (m *mailer) tidy() {
 	if slices.ContainsFunc(m.box.Out, stored) {
 		m.box.Last = at
 		m.expectDelivery()
-		var rest []troupe.Letter // a new slice, because handle may restore the old one
+		var rest []troupe.Letter // a new slice, because a baseline may have the old one
 		var freed usage
 		for _, l := range m.box.Out {
 			if stored(l) {

@@ -5,7 +5,6 @@
 package orm
 
 import (
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -39,7 +38,7 @@ func (db *DB) sharingCheckOf(typ *Type) *sharingCheck {
 	known, ok := db.sharingChecks.Load(typ)
 	if !ok {
 		check := new(sharingCheck)
-		check.isOver.Store(strings.HasPrefix(typ.name, "troupe_") || !codec.MayShare(typ.plan))
+		check.isOver.Store(typ.isLibrary() || !codec.MayShare(typ.plan))
 		known, _ = db.sharingChecks.LoadOrStore(typ, check)
 	}
 	return known.(*sharingCheck)

@@ -332,7 +332,6 @@ func (p *participant) End(committed bool) {
 	}
 	u.failed = nil
 	if m := u.mail; m != nil {
-		m.saves++ // a durable message that is being handled has had its effect
 		m.packed = m.box.Sent
 		m.relay.add(m.numbered())
 	}
@@ -350,6 +349,8 @@ func (p *participant) markSent() {
 	for _, w := range p.writes {
 		w.doc.stale = true // until markSent, in case a watcher panics (O4)
 	}
+	p.unit.keepChanges()
+	defer p.unit.noteWrite()
 	for _, w := range p.writes {
 		w.doc.markSent(w.data)
 	}

@@ -27,13 +27,14 @@ type Type struct {
 	// flushEvery is set by FlushEvery, and 0 otherwise.
 	flushEvery time.Duration
 
-	plan    *shadow.Plan
-	codec   *codec.Codec
-	table   *Table
-	indexes []indexField
-	marked  []markedField
-	records *Table       // nil unless there are marked fields
-	size    atomic.Int64 // of the last encoded document; sizes the next buffer
+	plan      *shadow.Plan
+	snapshots *shadow.Snapshots
+	codec     *codec.Codec
+	table     *Table
+	indexes   []indexField
+	marked    []markedField
+	records   *Table       // nil unless there are marked fields
+	size      atomic.Int64 // of the last encoded document; sizes the next buffer
 
 	// For upgrades: the plan of Outbox, and the stored names that lead to the type's own, if any.
 	outboxPlan *shadow.Plan
@@ -100,8 +101,16 @@ func newType(name string, goType reflect.Type, options []TypeOption) *Type {
 	t.fail(t.makeTable())
 	t.fail(t.findMarked())
 	t.fail(t.checkShortLived())
+	if offset, _, ok := t.outbox(); ok { // the mailer has the original of that field
+		t.snapshots = t.plan.Snapshots(offset, unsafe.Sizeof(Outbox{}))
+	} else {
+		t.snapshots = t.plan.Snapshots(0, 0)
+	}
 	return t
 }
+
+// isLibrary reports whether the type belongs to one of troupe's packages.
+func (t *Type) isLibrary() bool { return strings.HasPrefix(t.name, "troupe_") }
 
 // Name returns the name given to Document.
 func (t *Type) Name() string { return t.name }

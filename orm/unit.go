@@ -22,6 +22,7 @@ import (
 	"unsafe"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/cause"
 	"github.com/troupe-go/troupe/internal/clustertime"
 	"github.com/troupe-go/troupe/internal/expiry"
 	"github.com/troupe-go/troupe/internal/instance"
@@ -35,12 +36,13 @@ import (
 // may access the fields that are not marked as constant, guarded or safe for
 // any goroutine.
 type unit struct {
-	db    *DB
-	owner Owner         // constant
-	actor *troupe.Actor // constant; nil unless a node hosts the owner
-	key   string
-	flush func(context.Context) // runFlush, stored to avoid an allocation per flush
-	turns expiry.Turns          // runs flush; constant after Attach
+	db     *DB
+	owner  Owner         // constant
+	actor  *troupe.Actor // constant; nil unless a node hosts the owner
+	source cause.Source  // constant after Attach; nil unless a node hosts the owner
+	key    string
+	flush  func(context.Context) // runFlush, stored to avoid an allocation per flush
+	turns  expiry.Turns          // runs flush; constant after Attach
 
 	docs []*binding
 	// sent is the write in flight, or a finished write that settle has not
@@ -53,6 +55,7 @@ type unit struct {
 	postponed time.Time
 	// flushed is true if runFlush has run since the last TurnEnd.
 	flushed bool
+	turn    turnState
 	// alone is true if the database has refused the last group; see job.alone.
 	alone bool
 	// failure is 0 unless the runtime is discarding the owner on purpose.
@@ -102,7 +105,7 @@ type binding struct {
 	typ     *Type
 	key     string
 	live    unsafe.Pointer // the *T inside the Doc
-	shadow  unsafe.Pointer // what was sent or loaded last, in the comparer's form
+	shadow  unsafe.Pointer // what was sent or loaded last
 	token   Token          // of the last load or write, regardless of its outcome
 	exists  bool           // the shadow represents a document, not a missing one
 	stale   bool           // the database may not hold the shadow (O4)
@@ -110,8 +113,8 @@ type binding struct {
 	proven  bool           // the fence of the load is durable; see unit.unproven
 	large   bool           // ErrAlmostTooLarge has been reported
 	watcher shadow.Watcher // may be nil
-	// holder is the field of the Doc that points to this binding. It is nil for a row without a Doc.
-	holder **binding
+	// holder belongs to the Doc that has loaded the document. It is nil for a row without a Doc.
+	holder *docCore
 	// install is the fence of the load until it is known to be in the database.
 	install *install
 	// stored is the encoding that was sent or loaded last. It is nil unless the document
@@ -124,8 +127,11 @@ type binding struct {
 	// auxiliary: the document has other limits; see auxiliary.go.
 	auxiliary bool
 	// unused: the row has never held a document; see unused.go. rowToken is its token, unless a write has failed.
-	unused   bool
+	unused bool
+	// maxBytes bounds the size of the document between turns.
+	maxBytes int32
 	rowToken Token
+	baseline *baseline // may be nil
 	// visit is nil unless a provisional visit has found the document missing or deleted.
 	visit   *visit
 	history *recorder // nil unless the type has marked fields
@@ -135,7 +141,15 @@ func (b *binding) changed() bool {
 	if b.visit.Provisional() && !b.exists && !b.hasFallbackMail {
 		return false
 	}
-	return b.stale || b.history.hasUnsent() || !b.typ.plan.Equal(b.content(), b.shadow)
+	if b.stale || b.history.hasUnsent() {
+		return true
+	}
+	unchanged := b.filter(forSave)
+	if !unchanged.Equal(b.typ.plan, 0, b.content(), b.shadow) {
+		return true
+	}
+	unchanged.Done()
+	return false
 }
 
 // absent reports whether the document does not exist, and nothing is about to create it.
@@ -184,11 +198,15 @@ func (u *unit) runFlush(context.Context) {
 		since, u.waiting = u.waiting, time.Time{}
 	}
 	u.flushed = true
+	keepsBaselines := u.ageBaselines()
 	fencing := u.fencing()
 	if u.ended.Load() { // read after fencing, because a lost fence sets ended before it finishes
 		return
 	}
 	u.listed.Store(false)
+	if keepsBaselines {
+		u.list(time.Now())
+	}
 	if !u.settled() || fencing || u.db.fullForFlushes() {
 		isAside := !u.settled() && u.db.queue.isAside(u.sent)
 		if !fencing && isAside && u.changed() {
@@ -205,7 +223,6 @@ func (u *unit) runFlush(context.Context) {
 	if err := u.settle(); err != nil && u.ended.Load() {
 		return
 	}
-	u.checkOtherDocuments()
 	if u.postpone(since) {
 		return
 	}
@@ -268,8 +285,13 @@ func (u *unit) collect(since time.Time, over *job) (*job, error) {
 	u.tidy()
 	u.history.beforeWrite()
 	j, err := u.encode(since, over)
-	if err != nil || j == nil {
+	if err != nil {
 		return nil, err
+	}
+	u.keepChanges()
+	defer u.noteWrite()
+	if j == nil {
+		return nil, nil
 	}
 	for i, b := range j.bindings() {
 		b.markSent(j.group[i].Data)
@@ -334,7 +356,12 @@ func (b *binding) markSent(data []byte) {
 		b.watcher.Look()
 	}
 	content := b.content()
-	b.typ.plan.Copy(b.shadow, content)
+	unchanged := b.filter(forSave)
+	unchanged.Copy(b.typ.plan, 0, b.shadow, content)
+	unchanged.Done()
+	if data != nil && !b.visit.Provisional() {
+		b.maxBytes = int32(min(len(data), unknownSize))
+	}
 	if b.stored != nil {
 		b.stored = data
 	}
@@ -367,12 +394,13 @@ const writeOverheadBytes = 128
 // prepare is DB.prepare for a loaded document. If the game has overwritten its Doc, Data no longer belongs to
 // its key. The owner then ends, because a save of the other documents would save a part of a turn.
 func (u *unit) prepare(b *binding) (Write, error) {
-	isOverwritten := b.holder != nil && *b.holder != b
-	if !isOverwritten || !b.changed() {
+	if !b.isOverwritten() || !b.changed() {
 		return u.db.prepare(b)
 	}
-	err := fmt.Errorf("save %s %s: %w: its Doc was overwritten, or moved within a slice; call Release first, and keep pointers in slices",
-		b.typ.name, b.key, ErrNotLoaded)
+	err := b.overwrittenError()
+	if u.turn.running && u.turn.undoes {
+		return Write{}, err // the end of the turn saves the earlier turns
+	}
 	u.logLoss(err)
 	u.abandon(err)
 	return Write{}, err
@@ -389,20 +417,40 @@ func (db *DB) prepare(b *binding) (Write, error) {
 		return w, nil
 	}
 	var err error
-	if w.Data, err = b.typ.encode(content); err != nil {
+	if w.Data, _, err = db.encode(b, content); err != nil {
 		return w, err
-	}
-	if b.stored != nil {
-		w.Data = b.typ.codec.KeepUnknown(b.typ.plan, b.stored, w.Data)
-	}
-	if len(w.Data) > db.maxBytesOf(b) {
-		return w, fmt.Errorf("%w: document %s of %s has %d bytes, Config.MaxDocBytes is %d",
-			ErrTooLarge, b.typ.name, b.key, len(w.Data), db.cfg.MaxDocBytes)
 	}
 	db.checkSharing(b)
 	w.Schema, w.Index = b.typ.version, b.typ.index(content)
 	b.markIfUnused(&w)
 	return w, nil
+}
+
+// encode returns the stored form of a document, and a bound of the size that counts toward its limit.
+func (db *DB) encode(b *binding, content unsafe.Pointer) (data []byte, size int, err error) {
+	if data, err = b.typ.encode(content); err != nil {
+		return nil, 0, err
+	}
+	if b.stored != nil {
+		data = b.typ.codec.KeepUnknown(b.typ.plan, b.stored, data)
+	}
+	limit := db.maxBytesOf(b)
+	if size = b.typ.limitedSize(content, len(data), limit); size > limit {
+		return nil, 0, fmt.Errorf("%w: document %s of %s has %d bytes, Config.MaxDocBytes is %d",
+			ErrTooLarge, b.typ.name, b.key, size, db.cfg.MaxDocBytes)
+	}
+	return data, size, nil
+}
+
+// limitedSize omits the outbox from the size of an encoded document, if that matters for the limit. The outbox has
+// its own limits, and the library must be able to change it in a full document.
+func (t *Type) limitedSize(content unsafe.Pointer, size, limit int) int {
+	box := t.outboxAt(content)
+	if size <= limit || box == nil {
+		return size
+	}
+	encoded, _ := t.codec.Append(nil, t.outboxPlan, unsafe.Pointer(box)) // it is a part of the encoded document
+	return size - len(encoded)
 }
 
 // isZero reports whether the document at ptr has its zero value.
@@ -444,9 +492,6 @@ func (u *unit) flushNow() {
 func (u *unit) save(ctx context.Context) error {
 	if u.tx != nil {
 		return fmt.Errorf("save %s: %w", u.key, troupe.ErrInStep)
-	}
-	if u.mail != nil {
-		u.mail.saves++
 	}
 	if replaced, err := u.overtake(); err != nil {
 		_ = u.await(ctx) // the earlier write is still valid
@@ -535,6 +580,11 @@ func (u *unit) Deactivate(ctx context.Context) error {
 	if err == nil && u.mail != nil {
 		err = u.mail.leave(ctx)
 	}
+	return u.finishSaving(err)
+}
+
+// finishSaving follows the owner's last save, which has returned err. After a failure, it queues the newest state.
+func (u *unit) finishSaving(err error) error {
 	if err == nil || errors.Is(err, ErrFenced) {
 		return nil
 	}
@@ -555,6 +605,7 @@ func (u *unit) InstanceEnded() {
 		u.mail.close()
 	}
 	u.removeUnusedRows()
+	u.dropBaselines()
 	u.docs = nil
 	u.end()
 }

@@ -55,17 +55,15 @@ func (f *hoarder) Load(ctx context.Context) error    { return f.direct.Load(ctx,
 func (f *hoarder) Save(ctx context.Context) error    { return f.direct.Save(ctx) }
 func (f *hoarder) Release(ctx context.Context) error { return f.direct.Release(ctx) }
 
-func TestChangeOfAnUnloadedDocumentIsReportedOnce(t *testing.T) {
+func TestChangeOfAnUnloadedDocumentFails(t *testing.T) {
 	for _, field := range []string{"direct", "nested.doc", "inherited", "behind.doc"} {
 		t.Run(field, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				node := startKind(t, ormtest.NewMemory(), troupe.Virtual[hoarder]("hoarder"))
 				for id := range int64(2) {
-					require.NoError(t, node.Call(t.Context(), troupe.ID("hoarder", id), "Change", nil, field))
-					synctest.Wait()
-					require.Len(t, node.Inspect().Faults(), 1)
+					require.ErrorIs(t, node.Call(t.Context(), troupe.ID("hoarder", id), "Change", nil, field), troupe.ErrBadHandler)
 				}
-				require.Contains(t, node.Inspect().Faults()[0].About["remedy"], "if err := a."+field+".Load(ctx, a); err != nil { return err }")
+				require.Contains(t, node.Inspect().Faults()[0].About["err"], "if err := a."+field+".Load(ctx, a); err != nil { return err }")
 				require.ErrorIs(t, node.Call(t.Context(), troupe.ID("hoarder", 0), "Save", nil), orm.ErrNotLoaded)
 			})
 		})
@@ -81,7 +79,7 @@ func TestDocumentLoadedOnDemandIsReportedOnlyAfterItsRelease(t *testing.T) {
 		}
 		require.NoError(t, errors.Join(call("Change", "nothing"), call("Load"), call("Change", "direct"), call("Release")))
 		require.Empty(t, node.Inspect().Faults())
-		require.NoError(t, call("Change", "direct"))
+		require.ErrorIs(t, call("Change", "direct"), troupe.ErrBadHandler)
 		require.Len(t, node.Inspect().Faults(), 1)
 	})
 }

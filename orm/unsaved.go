@@ -58,16 +58,9 @@ func (u *unit) checkSize(b *binding, size int) {
 	u.db.onTrouble(u, err)
 }
 
-// checkOverwritten reports the changes that a load is about to replace.
-func (db *DB) checkOverwritten(typ *Type, owner string, data unsafe.Pointer) {
-	if docfield.IsZero(typ.goType, data) || hasNoValues(reflect.NewAt(typ.goType, data).Elem()) {
-		return
-	}
-	_, wasLogged := db.overwritten.LoadOrStore(typ, true)
-	if !wasLogged {
-		db.log.Error("orm: a document was changed before its load, the changes are not saved", "owner", owner, "type", typ.name,
-			"remedy", "assign to Data only after Load")
-	}
+// hasValues reports whether a load would replace changes of the document at data.
+func hasValues(typ *Type, data unsafe.Pointer) bool {
+	return !docfield.IsZero(typ.goType, data) && !hasNoValues(reflect.NewAt(typ.goType, data).Elem())
 }
 
 // hasNoValues reports whether v is zero, apart from empty maps and slices.
@@ -94,11 +87,12 @@ func (b *binding) checkCopy(data unsafe.Pointer) error {
 	return fmt.Errorf("save %s %s: %w: the Doc was copied or moved after its load; keep a pointer to it", b.typ.name, b.key, ErrNotLoaded)
 }
 
-// checkOtherDocuments makes the node search the owner for changed documents that are in no unit.
-func (u *unit) checkOtherDocuments() {
-	if instances, hosted := troupe.Service[private.Instances](u.actor); hosted {
-		instances.CheckDocuments(u.actor)
+// checkOtherDocuments returns an error if the owner has changed a document that is in no unit.
+func (u *unit) checkOtherDocuments() error {
+	if instances, hosted := troupe.Service[private.Instances](u.actor); hosted && u.turn.undoes && !u.gone.Load() {
+		return instances.CheckDocuments(u.actor)
 	}
+	return nil
 }
 
 // checkSuperseded reports an owner that keeps running and changing, although another owner has taken its key.
@@ -126,7 +120,7 @@ func (u *unit) reportEnd() {
 	if u.settled() {
 		writeErr = u.settle()
 	}
-	if u.failure == instance.Panic {
+	if u.failure == instance.Panic && !u.turn.undoes {
 		deactivationErr = u.failed // the owner has continued since, and its last write may have succeeded
 		if deactivationErr == nil {
 			return

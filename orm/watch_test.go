@@ -26,7 +26,7 @@ func (a *ahead) Look() {
 	a.looks++
 	if !a.plan.Equal(a.subject.Live, a.subject.Shadow) {
 		a.plan.Copy(a.subject.Shadow, a.subject.Live)
-		a.subject.Stale()
+		a.subject.Document.Stale()
 	}
 }
 

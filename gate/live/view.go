@@ -338,12 +338,17 @@ func (v *View) changes() bool {
 	}
 	l := &v.look
 	l.Begin(want, "")
-	v.typ.encoder(v.guests.legacy == 0 && (owner == nil || owner.ListEdits())).Diff(l, v.subject.Live, v.subject.Shadow)
+	var unchanged shadow.Filter
+	document := v.subject.Document
+	if document != nil {
+		unchanged = document.Unchanged()
+	}
+	v.typ.encoder(v.guests.legacy == 0 && (owner == nil || owner.ListEdits())).DiffExcept(unchanged, l, v.subject.Live, v.subject.Shadow)
 	if l.Count() == 0 {
 		return false
 	}
-	if l.Stored && v.subject.Stale != nil {
-		v.subject.Stale()
+	if l.Stored && document != nil {
+		document.Stale()
 	}
 	if l.Clamped > 0 {
 		v.stats.Clamped += uint64(l.Clamped)

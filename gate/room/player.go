@@ -14,6 +14,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/live"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/orm"
 )
@@ -268,7 +269,7 @@ func (p *playerCore) Leave(ctx context.Context) error {
 		}
 	}
 	p.setRoom(troupe.Ref{})
-	return p.doc.Save(ctx)
+	return p.save(ctx)
 }
 
 func (p *playerCore) dismiss(ctx context.Context, m dismissRequest) error {
@@ -369,3 +370,6 @@ func (p *playerCore) notePause(m pauseNotice) {
 		p.state.Paused = m.Paused
 	}
 }
+
+// save also writes in the handler of a durable message, because a room may rely on the result.
+func (p *playerCore) save(ctx context.Context) error { return p.doc.Save(private.SaveNow(ctx)) }

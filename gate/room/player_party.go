@@ -85,7 +85,7 @@ func (p *playerCore) LeaveParty(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return p.doc.Save(ctx)
+	return p.save(ctx)
 }
 
 // RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
@@ -181,7 +181,7 @@ func (p *playerCore) enterParty(ctx context.Context, code string, m message) err
 	}
 	p.state.Party, p.partyVersion = Party{Code: code, Members: reply.Members}, reply.Version
 	p.scheduleBeat()
-	return p.doc.Save(ctx)
+	return p.save(ctx)
 }
 
 // leaveParty does not save the player's document.

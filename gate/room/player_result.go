@@ -26,7 +26,7 @@ func (p *playerCore) serveSettlement(ctx context.Context, m settleRequest) (sett
 		return reply, nil
 	}
 	reply.Failure = cut(err.Error(), maxCauseBytes)
-	return reply, p.doc.Save(ctx)
+	return reply, p.save(ctx)
 }
 
 // applyResult is applyDelivery without settlements.
@@ -39,7 +39,7 @@ func (p *playerCore) applyResult(ctx context.Context, m resultRequest) error {
 func (p *playerCore) applyDelivery(ctx context.Context, m settleRequest) error {
 	s := &p.state.Stored
 	if !s.expects(m.Pass) {
-		return p.doc.Save(ctx)
+		return p.save(ctx)
 	}
 	if m.Outcome != nil || m.Held != nil {
 		defer p.beatParty()
@@ -50,7 +50,7 @@ func (p *playerCore) applyDelivery(ctx context.Context, m settleRequest) error {
 		return err
 	}
 	if m.Outcome == nil {
-		return p.doc.Save(ctx)
+		return p.save(ctx)
 	}
 	return troupe.RunAtomic(ctx, p, func(ctx context.Context) error {
 		s.Past[s.owing(m.Pass)] = stay{Room: m.From}

@@ -25,7 +25,7 @@ func (p *Player[D, T, R]) Search(ctx context.Context, queue string) error {
 
 func (p *playerCore) Search(ctx context.Context, queue string) error {
 	if p.state != nil && p.searchesIn(queue) {
-		return p.doc.Save(ctx)
+		return p.save(ctx)
 	}
 	err := p.requireFree()
 	if err != nil {
@@ -104,5 +104,5 @@ func (p *playerCore) saveSearch(ctx context.Context) error {
 	if p.deferSave {
 		return nil
 	}
-	return p.doc.Save(ctx)
+	return p.save(ctx)
 }

@@ -122,7 +122,7 @@ func (p *playerCore) reserve(ctx context.Context, e Entry, pass int64) (entry, e
 	}
 	p.attempt = 0
 	if repeated {
-		err = p.doc.Save(ctx)
+		err = p.save(ctx)
 	} else {
 		err = p.enter(ctx, e, pass)
 	}
@@ -345,5 +345,5 @@ func (p *playerCore) abandonSeat(ctx context.Context, roomIsMissing bool) error 
 	}
 	p.leaveWithoutResult(seatIsSaved)
 	p.forgetRoom()
-	return p.doc.Save(ctx)
+	return p.save(ctx)
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/live"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -43,6 +44,7 @@ type roomCore struct {
 	self troupe.Ref // the room, which is not the actor in an orphan
 	doc  document   // Room.Doc, or nil in an orphan
 	game gameRules
+	private.OwnRollbacks
 
 	service *service // nil until Start has succeeded
 	rules   plainRules

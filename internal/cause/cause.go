@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: MIT
 
-// Package cause is the interface between the turns in package troupe and the history in package
-// orm. It tells history when to look for changes, and which code has made them.
+// Package cause is the interface between the turns in package troupe and the documents in package
+// orm. It tells them when a turn begins and ends, and which code has made its changes.
 package cause
+
+import "context"
 
 // Kind is the kind of code that runs on an actor's turn. History stores these names.
 type Kind string
@@ -17,7 +19,7 @@ const (
 	Activate   Kind = "activate"
 	Deactivate Kind = "deactivate"
 	Edit       Kind = "edit"       // by an operator
-	Panic      Kind = "panic"      // code that has panicked, if the actor resumes
+	Panic      Kind = "panic"      // only in stored entries
 	Background Kind = "background" // other code, such as Actor.Do and the callbacks of views
 )
 
@@ -36,28 +38,25 @@ type Source interface {
 	Cause() Cause
 }
 
-// Moment is the reason for a call of Observer.Observe.
-type Moment uint8
-
-const (
-	// TurnEnd is the end of a handler, timer, hook or durable message.
-	TurnEnd Moment = iota
-	// DurableFailed is the end of a failed durable handler. Its durable messages are withdrawn.
-	DurableFailed
-	// StepEnd is the end of a step. The turn continues.
-	StepEnd
-	// BatchEnd follows Attachment.TurnEnd, in which views may have run callbacks.
-	BatchEnd
-)
-
-// Observer is an attachment that records changes. Its methods run on the actor's turn.
+// Observer is an attachment with documents. Its methods run on the actor's turn.
 type Observer interface {
 	// Bind is called by Actor.Attach.
 	Bind(source Source)
-	// Observe records the changes since the last call, with the present cause.
-	Observe(moment Moment)
-	// Skip replaces Observe at the end of a handler that is marked //troupe:nohistory.
-	Skip(handler string)
+	// BeginTurn precedes the code of the game. It does nothing within a turn.
+	BeginTurn()
+	// CheckTurn returns the reason why the changes of the turn can never be saved. KeepTurn or UndoTurn follows at once.
+	CheckTurn() error
+	// KeepTurn ends the turn, and records its changes in the history. noHistoryHandler is the name of a handler
+	// that is marked //troupe:nohistory, or "".
+	KeepTurn(noHistoryHandler string)
+	// UndoTurn ends the turn, and undoes its changes since its last write.
+	UndoTurn()
+	// UndoAttempt is UndoTurn for a failed durable handler. It does nothing if the handler's changes were written.
+	UndoAttempt()
+	// EndStep records the changes of a step in the history. The turn continues.
+	EndStep()
+	// SaveKeptTurns is the last save of an instance that has panicked. It blocks.
+	SaveKeptTurns(ctx context.Context)
 	// Interrupt is called before a handler of a Reentrant actor runs within another. resume is called
 	// after the inner handler.
 	Interrupt() (resume func())

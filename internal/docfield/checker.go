@@ -4,7 +4,6 @@ package docfield
 
 import (
 	"reflect"
-	"sync/atomic"
 	"unsafe"
 
 	"github.com/troupe-go/troupe/internal/syncmap"
@@ -20,18 +19,34 @@ type Problem struct {
 	Data reflect.Type
 	// Copied means that the Doc was copied or moved after its load. Otherwise it is not loaded.
 	Copied bool
+
+	layout *docLayout
+	// doc is nil if the Doc is not addressable, as in a value of a map.
+	doc unsafe.Pointer
 }
 
-// A Checker finds the problems in actors of one type, and returns each problem only once. Call its methods on the
-// turn of the actor, with the address of the actor's struct.
-type Checker struct {
-	probes        []probe
-	probeReported []atomic.Bool
+// CanDiscard reports whether Discard is possible.
+func (p Problem) CanDiscard() bool { return p.doc != nil }
 
-	actorBytes   uintptr
-	containers   []container
-	shapes       syncmap.Map // reflect.Type to *shape
-	scanReported syncmap.Map // has a Problem as its key
+// Discard gives the Doc the value of the one that it was copied from, or else the zero value.
+func (p Problem) Discard() {
+	l := p.layout
+	data := reflect.NewAt(l.typ, unsafe.Add(p.doc, l.data)).Elem()
+	if p.Copied {
+		data.Set(reflect.NewAt(l.typ, *(*unsafe.Pointer)(unsafe.Add(p.doc, l.loadedAt))).Elem())
+	} else {
+		data.SetZero()
+	}
+}
+
+// A Checker finds the problems in actors of one type. Call its methods on the turn of the actor, with the
+// address of the actor's struct.
+type Checker struct {
+	probes []probe
+
+	actorBytes uintptr
+	containers []container
+	shapes     syncmap.Map // reflect.Type to *shape
 }
 
 // MayBeUnloaded is embedded by an actor of the library that keeps its document in memory if the node has no database.
@@ -50,40 +65,34 @@ func NewChecker(actor reflect.Type, fields []Field) *Checker {
 			c.probes = append(c.probes, probeOf(actor.Elem(), f))
 		}
 	}
-	c.probeReported = make([]atomic.Bool, len(c.probes))
 	c.containers = containersOf(actor.Elem(), "", 0)
 	return c
 }
 
-// HasFields reports whether CheckFields has anything to check.
+// HasFields reports whether Of has found a document.
 func (c *Checker) HasFields() bool { return len(c.probes) > 0 }
 
-// CheckFields checks the documents that Of has found. It is cheap enough for each turn.
-func (c *Checker) CheckFields(actor unsafe.Pointer) (problems []Problem) {
+// Check checks the documents that Of has found, which costs a comparison for each. If limit is not 0, it also uses
+// reflection to find documents in interfaces, and in up to limit elements of each map and slice.
+func (c *Checker) Check(actor unsafe.Pointer, limit int) (problems []Problem) {
 	for i := range c.probes {
 		p := &c.probes[i]
-		doc := p.find(actor)
-		if doc == nil || c.probeReported[i].Load() {
-			continue
-		}
-		unsaved, copied := p.check(doc)
-		if !unsaved {
-			continue
-		}
-		wasReported := c.probeReported[i].Swap(true)
-		if !wasReported {
-			problems = append(problems, Problem{Field: p.name, Data: p.typ, Copied: copied})
+		if doc := p.find(actor); doc != nil {
+			if unsaved, copied := p.check(doc); unsaved {
+				problems = append(problems, Problem{Field: p.name, Data: p.typ, Copied: copied, layout: &p.docLayout, doc: doc})
+			}
 		}
 	}
-	return problems
-}
-
-// Scan checks the other documents, in up to limit elements of each map and slice. It uses reflection.
-func (c *Checker) Scan(actor unsafe.Pointer, limit int) []Problem {
-	s := scan{checker: c, actor: actor, limit: limit}
-	for _, field := range c.containers {
-		s.field = field.name
-		s.visit(reflect.NewAt(field.typ, unsafe.Add(actor, field.offset)).Elem())
+	if limit == 0 || len(c.containers) == 0 {
+		return problems
+	}
+	s := scan{checker: c, actor: actor, limit: limit, problems: problems}
+	for i := range c.containers {
+		field := &c.containers[i]
+		if at := unsafe.Add(actor, field.offset); !field.isNil(at) {
+			s.field = field.name
+			s.visit(reflect.NewAt(field.typ, at).Elem())
+		}
 	}
 	return s.problems
 }

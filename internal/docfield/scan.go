@@ -24,6 +24,11 @@ type container struct {
 	offset uintptr
 }
 
+// isNil is a shortcut for a field at an address. All containers but arrays begin with a pointer.
+func (c *container) isNil(field unsafe.Pointer) bool {
+	return c.typ.Kind() != reflect.Array && *(*unsafe.Pointer)(field) == nil
+}
+
 func containersOf(t reflect.Type, prefix string, offset uintptr) (all []container) {
 	if isDoc(t) || isShared(t) {
 		return nil
@@ -121,13 +126,18 @@ type target struct {
 	address unsafe.Pointer
 }
 
-// A scan is one call of Checker.Scan.
+// A scan is one call of Checker.Check.
 type scan struct {
-	checker  *Checker
-	actor    unsafe.Pointer
-	limit    int
-	field    string          // of the current container
-	entered  map[target]bool // modules can point to each other
+	checker *Checker
+	actor   unsafe.Pointer
+	limit   int
+	field   string // of the current container
+	// Modules can point to each other. The first targets need no allocation.
+	firstEntered [8]target
+	enteredCount int
+	entered      map[target]bool
+	// copied is the innermost struct that visitStruct has copied.
+	copied   reflect.Value
 	problems []Problem
 }
 
@@ -173,15 +183,19 @@ func (s *scan) visit(v reflect.Value) {
 
 // isInActor reports whether an address is in the actor's own struct, whose documents and containers the Checker already lists.
 func (s *scan) isInActor(address unsafe.Pointer) bool {
-	start := uintptr(s.actor)
-	return start <= uintptr(address) && uintptr(address) < start+s.checker.actorBytes
+	return isWithin(address, s.actor, s.checker.actorBytes)
 }
 
 // enter reports whether the scan meets the target of a pointer, slice or map for the first time.
 func (s *scan) enter(v reflect.Value) bool {
 	at := target{v.Type(), v.UnsafePointer()}
-	if s.entered[at] {
+	if slices.Contains(s.firstEntered[:s.enteredCount], at) || s.entered[at] {
 		return false
+	}
+	if s.enteredCount < len(s.firstEntered) {
+		s.firstEntered[s.enteredCount] = at
+		s.enteredCount++
+		return true
 	}
 	if s.entered == nil {
 		s.entered = map[target]bool{}
@@ -210,6 +224,8 @@ func (s *scan) visitStruct(v reflect.Value) {
 		copied := reflect.New(v.Type()).Elem()
 		copied.Set(v)
 		v = copied
+		defer func(outer reflect.Value) { s.copied = outer }(s.copied)
+		s.copied = copied
 	}
 	shape := s.shapeOf(v.Type())
 	for _, i := range shape.fields {
@@ -225,9 +241,12 @@ func (s *scan) check(layout *docLayout, doc unsafe.Pointer) {
 	if !unsaved || slices.ContainsFunc(s.checker.probes, func(p probe) bool { return p.find(s.actor) == doc }) {
 		return
 	}
-	problem := Problem{Field: s.field, Nested: true, Data: layout.typ, Copied: copied}
-	_, wasReported := s.checker.scanReported.LoadOrStore(problem, true)
-	if !wasReported {
-		s.problems = append(s.problems, problem)
+	if s.copied.IsValid() && isWithin(doc, s.copied.Addr().UnsafePointer(), s.copied.Type().Size()) {
+		doc = nil
 	}
+	s.problems = append(s.problems, Problem{Field: s.field, Nested: true, Data: layout.typ, Copied: copied, layout: layout, doc: doc})
+}
+
+func isWithin(address, start unsafe.Pointer, size uintptr) bool {
+	return uintptr(start) <= uintptr(address) && uintptr(address) < uintptr(start)+size
 }

@@ -71,9 +71,9 @@ var Losses = map[string]string{
 	"troupe: moving actors to nodes that can save, unsaved changes are lost": checkPlayers,
 	"troupe: actor dropped with unsaved changes or without its OnDeactivate": checkPlayers,
 
-	"orm: cannot send a durable message of OnActivate":                      "correct the cause, and repeat the effect of the message",
-	"orm: durable handler failed after saving, message counts as processed": "check whether the effect of the message is complete",
-	"jobs: dropping an open job whose document is missing":                  "check which actors the job has changed before you start another",
+	"orm: cannot send a durable message of OnActivate":                        "correct the cause, and repeat the effect of the message",
+	"orm: durable handler failed after a commit, message counts as processed": "check whether the effect of the message is complete",
+	"jobs: dropping an open job whose document is missing":                    "check which actors the job has changed before you start another",
 
 	"room: purchases not returned": "",
 

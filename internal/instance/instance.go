@@ -11,8 +11,8 @@ type Resolver[Caller, Actor any] interface {
 	ActorOf(from Caller) *Actor
 	// StructOf returns a pointer to the struct that embeds a, or nil if that instance has ended.
 	StructOf(a *Actor) any
-	// CheckDocuments reports the documents in the maps, slices and interfaces of a whose changes will not be saved.
-	CheckDocuments(a *Actor)
+	// CheckDocuments returns an error if a has changed a document that is not loaded, or a copy of a document.
+	CheckDocuments(a *Actor) error
 }
 
 // Senders is also implemented by a node's Resolver. It is separate because each method of Resolver is compiled
@@ -43,7 +43,7 @@ type DeferralGuard interface {
 // ActorKey is the key of the *troupe.Actor in the context of a handler or hook. Use it only on that turn.
 type ActorKey struct{}
 
-// Failure is a reason for which the runtime discards an instance on purpose, without saving it.
+// Failure is a reason for which the runtime discards an instance on purpose, without its deactivation.
 type Failure uint8
 
 // The failures. The zero value means none.

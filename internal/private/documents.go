@@ -23,6 +23,15 @@ func SkipData(ctx context.Context) context.Context {
 // SkipsData reports whether ctx comes from SkipData.
 func SkipsData(ctx context.Context) bool { return ctx.Value(skipDataKey{}) != nil }
 
+type saveNowKey struct{}
+
+// SaveNow returns a context in which orm.Doc.Save writes at once, also in the handler of a durable message.
+// That message then counts as processed.
+func SaveNow(ctx context.Context) context.Context { return context.WithValue(ctx, saveNowKey{}, true) }
+
+// SavesNow reports whether ctx comes from SaveNow.
+func SavesNow(ctx context.Context) bool { return ctx.Value(saveNowKey{}) != nil }
+
 type partialKey struct{}
 
 // AllowPartial marks a query whose caller repeats it. While a shard of the database is down, the query returns the rows of the others.

@@ -41,6 +41,17 @@ func AllowsPartialSaves(actor any) bool {
 	return ok
 }
 
+// OwnRollbacks is embedded by rooms. Their state is too large to compare after each command, and they have their own rules for panics.
+type OwnRollbacks struct{}
+
+func (OwnRollbacks) undoesItself() {}
+
+// UndoesItself reports whether an actor embeds OwnRollbacks.
+func UndoesItself(actor any) bool {
+	_, ok := actor.(interface{ undoesItself() })
+	return ok
+}
+
 // Desk belongs to an admin.Desk.
 type Desk interface {
 	// MountAPI is Mount for requests that no page belongs to, such as those of commands. It serves

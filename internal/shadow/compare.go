@@ -52,21 +52,20 @@ func (p *Plan) Equal(a, b unsafe.Pointer) bool {
 
 func (p *Plan) equalStruct(a, b unsafe.Pointer) bool {
 	for i := range p.steps {
-		s := &p.steps[i]
-		if s.deep != nil {
-			if !s.deep.Equal(at(a, s.offset), at(b, s.offset)) {
-				return false
-			}
-			continue
-		}
-		if sameBytes(at(a, s.offset), at(b, s.offset), s.size) {
-			continue
-		}
-		if s.exact || !equalLeaves(s.leaves, a, b) {
+		if !p.steps[i].equal(a, b) {
 			return false
 		}
 	}
 	return true
+}
+
+// equal compares one step of the structs at a and b.
+func (s *step) equal(a, b unsafe.Pointer) bool {
+	x, y := at(a, s.offset), at(b, s.offset)
+	if s.deep != nil {
+		return s.deep.Equal(x, y)
+	}
+	return sameBytes(x, y, s.size) || !s.exact && equalLeaves(s.leaves, a, b)
 }
 
 // equalLeaves compares the leaves of a run whose bytes differ. The run may still be equal: strings

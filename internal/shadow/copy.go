@@ -26,12 +26,7 @@ func (p *Plan) Copy(dst, src unsafe.Pointer) {
 		*(*time.Time)(dst) = *(*time.Time)(src)
 	case FormStruct:
 		for i := range p.leaves {
-			l := &p.leaves[i]
-			if l.plan == nil {
-				copyBytes(at(dst, l.offset), at(src, l.offset), l.size)
-			} else {
-				l.plan.Copy(at(dst, l.offset), at(src, l.offset))
-			}
+			p.leaves[i].copy(dst, src)
 		}
 	case FormArray:
 		p.copyElems(dst, src, p.Len)
@@ -45,6 +40,15 @@ func (p *Plan) Copy(dst, src unsafe.Pointer) {
 		p.copyOneof((*oneofHeader)(dst), (*oneofHeader)(src))
 	default: // FormPointer
 		p.copyPointer((*unsafe.Pointer)(dst), *(*unsafe.Pointer)(src))
+	}
+}
+
+// copy copies one leaf of the structs at dst and src.
+func (l *leaf) copy(dst, src unsafe.Pointer) {
+	if l.plan == nil {
+		copyBytes(at(dst, l.offset), at(src, l.offset), l.size)
+	} else {
+		l.plan.Copy(at(dst, l.offset), at(src, l.offset))
 	}
 }
 

@@ -132,14 +132,19 @@ func (l *Look) Each() iter.Seq2[string, []byte] {
 // Diff encodes the differences between the live value and its shadow into l, and updates the
 // shadow. shadow must be zero, or written by Diff or by Plan.Copy of the same type. Unchanged
 // fields and changed numbers cause no allocation.
-func (s *Sight) Diff(l *Look, live, shadow unsafe.Pointer) {
+func (s *Sight) Diff(l *Look, live, shadow unsafe.Pointer) { s.DiffExcept(Filter{}, l, live, shadow) }
+
+// DiffExcept is Diff without the fields that are known to be unchanged.
+func (s *Sight) DiffExcept(unchanged Filter, l *Look, live, shadow unsafe.Pointer) {
 	if l.again {
 		s.again(l, live, shadow)
 	}
 	for i := range s.runs {
 		r := &s.runs[i]
 		if r.deep {
-			s.fields(l, r.from, r.to, live, shadow)
+			if !unchanged.skips(r.offset, r.size) {
+				s.fields(l, r.from, r.to, live, shadow)
+			}
 		} else if !sameBytes(at(live, r.offset), at(shadow, r.offset), r.size) {
 			s.scan(l, r, live, shadow)
 		}
@@ -147,6 +152,7 @@ func (s *Sight) Diff(l *Look, live, shadow unsafe.Pointer) {
 	if l.count > 0 {
 		s.finish(l)
 	}
+	unchanged.Done()
 }
 
 // again checks the fields that changed in the previous Diff. They often change again, and then the

@@ -6,7 +6,8 @@
 //   - A [Plan] compares and copies the persistent fields of a type.
 //   - A [Sight] encodes changes of the fields with a `live` tag, which are synchronized to clients.
 //     A [Look] holds the result.
-//   - An [Image] restores a value to an earlier state.
+//   - A [Snapshot] finds the fields that a turn has changed, and can undo the turn.
+//   - An [Image] restores a value to an earlier state, including the fields that are not stored.
 //   - A [Selection] lists the changed fields and map entries, with their values.
 //
 // The functions take unsafe pointers, which must point to the type that was compiled.

@@ -39,7 +39,8 @@ type mapScratch struct {
 	key  reflect.Value
 	val  reflect.Value
 	k, v unsafe.Pointer
-	seen []bool // by index in the slab
+	live unsafe.Pointer // a map whose own slot must not be used
+	seen []bool         // by index in the slab
 }
 
 func newMapPlan(t reflect.Type, key, elem *Plan) *mapPlan {
@@ -160,6 +161,7 @@ func (m *mapPlan) set(shadow *shadowMap, key unsafe.Pointer, place int) {
 // release returns s without keeping the document's entries alive.
 func (m *mapPlan) release(s *mapScratch) {
 	s.iter.Reset(reflect.Value{})
+	s.live = nil
 	s.key.SetZero()
 	s.val.SetZero()
 	m.scratch.Put(s)

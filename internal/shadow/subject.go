@@ -14,9 +14,17 @@ type Subject struct {
 	Live unsafe.Pointer
 	// Shadow is shared with the value's other users, such as orm. Diff may update it.
 	Shadow unsafe.Pointer
-	// Stale must be called after Diff has updated persistent fields in Shadow, because comparing no
-	// longer reveals that they are unsaved. It may be nil.
-	Stale func()
+	// Document is nil if no other user has the shadow.
+	Document Document
+}
+
+// A Document is a Subject that is also saved.
+type Document interface {
+	// Stale must be called after Diff has updated persistent fields in the shadow, because comparing no
+	// longer reveals that they are unsaved.
+	Stale()
+	// Unchanged returns the Filter for the next DiffExcept.
+	Unchanged() Filter
 }
 
 // A Watcher synchronizes a Subject to viewers.

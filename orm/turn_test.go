@@ -1,0 +1,360 @@
+// SPDX-License-Identifier: MIT
+
+package orm_test
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/ormtest"
+	"github.com/troupe-go/troupe/troupetest"
+)
+
+type gamblerData struct {
+	Gold   int64 `orm:"history"`
+	Items  map[string]int64
+	Deck   []string
+	Next   *gamblerLink
+	Outbox orm.Outbox
+}
+
+type gamblerLink struct{ Next *gamblerLink }
+
+// A gambler runs the functions of a test.
+type gambler struct {
+	troupe.Actor
+	doc orm.Doc[gamblerData]
+	// album is not loaded.
+	album orm.Doc[items]
+}
+
+type gamble func(context.Context, *gambler) error
+
+type gambleArgs struct{ Script string }
+
+type gambleMethod = troupe.Method[gambleArgs, struct{}]
+
+var gambleRun = &gambleMethod{
+	Name: "Run", Number: 1, Durable: true, Step: true, ArgNames: []string{"script"},
+	Invoke: func(ctx context.Context, self any, args *gambleArgs, _ *struct{}) error {
+		g := self.(*gambler)
+		w, _ := troupe.Service[*gamblers](g)
+		return w.scripts[args.Script](ctx, g)
+	},
+}
+
+func (*gambler) TroupeMethods() []troupe.AnyMethod { return []troupe.AnyMethod{gambleRun} }
+
+func (g *gambler) OnActivate(ctx context.Context) error { return g.doc.Load(ctx, g) }
+
+func (g *gambler) OnDeactivate(ctx context.Context) error {
+	if w, _ := troupe.Service[*gamblers](g); w.scripts["deactivate"] != nil {
+		return w.scripts["deactivate"](ctx, g)
+	}
+	return nil
+}
+
+// win changes a number, a map and the outbox.
+func (g *gambler) win(gold int64) error {
+	g.doc.Data.Gold += gold
+	if g.doc.Data.Items == nil {
+		g.doc.Data.Items = map[string]int64{}
+	}
+	g.doc.Data.Items["chips"] += gold
+	return troupe.PostDurable(troupe.HandleOf(g, bookmaker), gambleRun, time.Time{}, gambleArgs{"count"})
+}
+
+var gamblerRef, bookmaker = troupe.ID("gambler", 1), troupe.ID("gambler", 2)
+
+// gamblers is a node with gamblers. The bookmaker counts the wins.
+type gamblers struct {
+	t       *testing.T
+	node    *troupe.Node
+	db      *orm.DB
+	store   *ormtest.Memory
+	queue   *troupetest.Queue
+	scripts map[string]gamble
+}
+
+const gamblerMaxBytes = 2000
+
+func withGamblers(t *testing.T, name string, test func(*testing.T, *gamblers), options ...troupe.Option) {
+	t.Run(name, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
+			w := &gamblers{t: t, store: ormtest.NewMemory(), queue: troupetest.NewQueue(t)}
+			w.scripts = map[string]gamble{"count": func(_ context.Context, g *gambler) error { g.doc.Data.Gold++; return nil }}
+			types := []*orm.Type{orm.Document[gamblerData]("gambler"), orm.Document[items]("items")}
+			w.db = openDB(t, w.store, orm.Config{Types: types, MaxDocBytes: gamblerMaxBytes, Logger: quiet()})
+			var err error
+			w.node, err = troupe.New(troupe.Config{Logger: slog.New(slog.DiscardHandler)})
+			require.NoError(t, err)
+			t.Cleanup(w.node.Abort)
+			troupe.Provide(w.node, w.db)
+			troupe.Provide(w.node, w)
+			w.queue.Join(w.node)
+			require.NoError(t, errors.Join(w.node.Register(troupe.Virtual[gambler]("gambler", options...)), w.node.Start(t.Context())))
+			test(t, w)
+		})
+	})
+}
+
+func (w *gamblers) run(script gamble) error {
+	synctest.Wait()
+	w.scripts["call"] = script
+	defer synctest.Wait()
+	_, err := troupe.Invoke(w.t.Context(), troupe.HandleOf(w.node, gamblerRef), gambleRun, gambleArgs{"call"})
+	return err
+}
+
+func (w *gamblers) win(gold int64) {
+	require.NoError(w.t, w.run(func(_ context.Context, g *gambler) error { return g.win(gold) }))
+}
+
+// deliver sends script to the gambler as a durable message.
+func (w *gamblers) deliver(script gamble) {
+	w.scripts["durable"] = script
+	require.NoError(w.t, w.run(func(_ context.Context, g *gambler) error {
+		return troupe.PostDurable(troupe.HandleOf(g, gamblerRef), gambleRun, time.Time{}, gambleArgs{"durable"})
+	}))
+}
+
+func (w *gamblers) stored(ref troupe.Ref) (data gamblerData) {
+	_, err := w.db.Read(w.t.Context(), ref, &data)
+	require.NoError(w.t, err)
+	return data
+}
+
+// requireWins waits for all retries, and checks that the database has exactly so many wins, of so much gold.
+func (w *gamblers) requireWins(wins, gold int64) {
+	w.t.Helper()
+	time.Sleep(time.Hour)
+	data := w.stored(gamblerRef)
+	require.Equal(w.t, gold, data.Gold)
+	require.Equal(w.t, gold, data.Items["chips"])
+	require.Equal(w.t, wins, w.stored(bookmaker).Gold)
+}
+
+// slips are the mistakes that follow a win, with the error that each one causes.
+var slips = map[string]struct {
+	make func(*gambler)
+	want error
+}{
+	"panic":     {func(*gambler) { panic("bad index") }, troupe.ErrPanic},
+	"oversized": {func(g *gambler) { g.doc.Data.Deck = make([]string, gamblerMaxBytes) }, orm.ErrTooLarge},
+	"long text": {func(g *gambler) { g.doc.Data.Items[strings.Repeat("\x00", gamblerMaxBytes/5)] = 0 }, orm.ErrTooLarge},
+	"unloaded":  {func(g *gambler) { g.album.Data.Bag = map[int32]int64{1: 1} }, troupe.ErrBadHandler},
+	"cycle": {func(g *gambler) {
+		g.doc.Data.Next = new(gamblerLink)
+		g.doc.Data.Next.Next = g.doc.Data.Next
+	}, orm.ErrValue},
+}
+
+func TestSlipUndoesOnlyItsOwnTurn(t *testing.T) {
+	// Each place runs a script. It returns the script's error, or errNoCaller.
+	errNoCaller := errors.New("no caller")
+	later := func(schedule func(context.Context, *gambler, func(context.Context)) error) func(*gamblers, gamble) error {
+		return func(w *gamblers, script gamble) error {
+			require.NoError(w.t, w.run(func(ctx context.Context, g *gambler) error {
+				return schedule(ctx, g, func(ctx context.Context) { _ = script(ctx, g) })
+			}))
+			time.Sleep(20 * time.Millisecond)
+			return errNoCaller
+		}
+	}
+	places := map[string]func(*gamblers, gamble) error{
+		"handler": (*gamblers).run,
+		"atomic": func(w *gamblers, script gamble) error {
+			return w.run(func(ctx context.Context, g *gambler) error {
+				return troupe.RunAtomic(ctx, g, func(ctx context.Context) error { return script(ctx, g) })
+			})
+		},
+		"step": func(w *gamblers, script gamble) error {
+			w.scripts["step"] = script
+			return troupe.Atomically(w.t.Context(), w.node, troupe.StepOf(troupe.HandleOf(w.node, gamblerRef), gambleRun, gambleArgs{"step"}))
+		},
+		"timer": later(func(_ context.Context, g *gambler, fn func(context.Context)) error {
+			g.After(time.Millisecond, fn)
+			return nil
+		}),
+		"Do": later(func(_ context.Context, g *gambler, fn func(context.Context)) error { return g.Do(fn) }),
+		"Go": later(func(ctx context.Context, g *gambler, fn func(context.Context)) error {
+			return troupe.Go(g, func(context.Context) (int, error) { return 0, nil }, func(int, error) { fn(ctx) })
+		}),
+		"future": later(func(ctx context.Context, g *gambler, fn func(context.Context)) error {
+			troupe.AskFrom[int](ctx, g, troupe.ID("missing", 1), "Get").Then(func(ctx context.Context, _ int, _ error) { fn(ctx) })
+			return nil
+		}),
+		"durable": func(w *gamblers, script gamble) error {
+			w.deliver(script)
+			time.Sleep(time.Hour)
+			require.Len(w.t, w.queue.Dead(), 1)
+			return errNoCaller
+		},
+	}
+	for placeName, place := range places {
+		for slipName, slip := range slips {
+			withGamblers(t, placeName+"/"+slipName, func(t *testing.T, w *gamblers) {
+				w.win(1)
+				time.Sleep(time.Minute)
+				w.win(10) // confirmed, and not saved yet
+				err := place(w, func(_ context.Context, g *gambler) error {
+					require.NoError(t, g.win(100))
+					slip.make(g)
+					return nil
+				})
+				if !errors.Is(err, errNoCaller) {
+					require.ErrorIs(t, err, slip.want)
+				}
+				time.Sleep(time.Minute)
+				w.win(1000)
+				w.requireWins(3, 1011)
+			})
+		}
+	}
+}
+
+func TestPanicIsUndoneWithEachDirective(t *testing.T) {
+	for name, directive := range map[string]troupe.Directive{"Resume": troupe.Resume, "Stop": troupe.Stop} {
+		withGamblers(t, name, func(t *testing.T, w *gamblers) {
+			w.win(1)
+			require.ErrorIs(t, w.run(func(_ context.Context, g *gambler) error { panic(g.win(100)) }), troupe.ErrPanic)
+			w.requireWins(1, 1)
+		}, troupe.Supervise(troupe.Supervision{Directive: directive}))
+	}
+}
+
+func TestUndoneTurnDoesNotCreateItsActor(t *testing.T) {
+	withGamblers(t, "panic", func(t *testing.T, w *gamblers) {
+		require.ErrorIs(t, w.run(func(_ context.Context, g *gambler) error { panic(g.win(100)) }), troupe.ErrPanic)
+		time.Sleep(time.Hour)
+		require.Empty(t, w.store.Documents("gambler"))
+	})
+}
+
+func TestSaveEndsWhatAPanicUndoes(t *testing.T) {
+	withGamblers(t, "handler", func(t *testing.T, w *gamblers) {
+		require.ErrorIs(t, w.run(func(ctx context.Context, g *gambler) error {
+			panic(errors.Join(g.win(1), g.doc.Save(ctx), g.win(100)))
+		}), troupe.ErrPanic)
+		w.requireWins(1, 1)
+	})
+}
+
+func TestPanicOfOnDeactivateKeepsEarlierTurns(t *testing.T) {
+	withGamblers(t, "stop", func(t *testing.T, w *gamblers) {
+		w.scripts["deactivate"] = func(_ context.Context, g *gambler) error { panic(g.win(100)) }
+		w.win(1)
+		require.ErrorContains(t, w.node.Stop(t.Context()), "OnDeactivate")
+		require.EqualValues(t, 1, w.stored(gamblerRef).Gold)
+	})
+}
+
+func TestErrorOfAnOrdinaryHandlerUndoesNothing(t *testing.T) {
+	withGamblers(t, "handler", func(t *testing.T, w *gamblers) {
+		require.ErrorIs(t, w.run(func(_ context.Context, g *gambler) error { return errors.Join(g.win(5), errDown) }), errDown)
+		w.requireWins(1, 5)
+	})
+}
+
+func TestSaveRefusesHalfOfATurn(t *testing.T) {
+	withGamblers(t, "unloaded", func(t *testing.T, w *gamblers) {
+		require.ErrorIs(t, w.run(func(ctx context.Context, g *gambler) error {
+			slips["unloaded"].make(g)
+			require.ErrorIs(t, errors.Join(g.win(100), g.doc.Save(ctx)), troupe.ErrBadHandler)
+			return nil
+		}), troupe.ErrBadHandler)
+		w.requireWins(0, 0)
+	})
+}
+
+func TestFailedAttemptLeavesNoChange(t *testing.T) {
+	for name, beforeFailure := range map[string]gamble{
+		"plain":  func(context.Context, *gambler) error { return nil },
+		"Save":   func(ctx context.Context, g *gambler) error { return g.doc.Save(ctx) },
+		"Delete": func(ctx context.Context, g *gambler) error { return g.doc.Delete(ctx) },
+		"Because": func(_ context.Context, g *gambler) error {
+			g.doc.Because("first")
+			g.doc.Because("second")
+			return nil
+		},
+		"Release": func(ctx context.Context, g *gambler) error {
+			return errors.Join(g.album.Load(ctx, g), g.album.Release(ctx))
+		},
+	} {
+		withGamblers(t, name, func(t *testing.T, w *gamblers) {
+			w.win(1)
+			failures := 3
+			w.deliver(func(ctx context.Context, g *gambler) error {
+				require.NoError(t, g.win(100))
+				if failures--; failures < 0 {
+					return nil
+				}
+				require.NoError(t, beforeFailure(ctx, g))
+				return errDown
+			})
+			w.requireWins(2, 101)
+			require.Negative(t, failures)
+			require.Len(t, w.store.Documents("troupe_history_gambler"), 2)
+		})
+	}
+}
+
+func TestAttemptThatHasCommittedIsNotRepeated(t *testing.T) {
+	withGamblers(t, "atomic", func(_ *testing.T, w *gamblers) {
+		w.deliver(func(ctx context.Context, g *gambler) error {
+			return errors.Join(troupe.RunAtomic(ctx, g, func(context.Context) error { return g.win(5) }), errDown)
+		})
+		w.requireWins(1, 5)
+	})
+}
+
+func TestFullDocumentStillReceivesAndSends(t *testing.T) {
+	withGamblers(t, "full", func(t *testing.T, w *gamblers) {
+		w.win(1)
+		for grows := true; grows; {
+			grows = w.run(func(_ context.Context, g *gambler) error { g.doc.Data.Deck = append(g.doc.Data.Deck, ""); return nil }) == nil
+		}
+		w.deliver(func(_ context.Context, g *gambler) error { return g.win(1) })
+		w.requireWins(2, 2)
+		require.Greater(t, len(w.stored(gamblerRef).Deck), gamblerMaxBytes/4)
+	})
+}
+
+func TestPanicAroundACallBack(t *testing.T) {
+	for name, c := range map[string]struct {
+		inner       gamble
+		outerPanics bool
+		wins, gold  int64
+	}{
+		"it only reads": {inner: func(context.Context, *gambler) error { return nil }, outerPanics: true},
+		"it wins":       {inner: func(_ context.Context, g *gambler) error { return g.win(10) }, outerPanics: true, wins: 2, gold: 11},
+		"it panics":     {inner: func(_ context.Context, g *gambler) error { panic(g.win(10)) }, wins: 2, gold: 101},
+	} {
+		withGamblers(t, name, func(t *testing.T, w *gamblers) {
+			w.scripts["inner"] = c.inner
+			w.scripts["back"] = func(ctx context.Context, g *gambler) error {
+				_, err := troupe.Invoke(ctx, troupe.HandleOf(g, gamblerRef), gambleRun, gambleArgs{"inner"})
+				return err
+			}
+			err := w.run(func(ctx context.Context, g *gambler) error {
+				require.NoError(t, g.win(1))
+				_, err := troupe.Invoke(ctx, troupe.HandleOf(g, bookmaker), gambleRun, gambleArgs{"back"})
+				if err = errors.Join(err, g.win(100)); c.outerPanics {
+					panic(err)
+				}
+				return err
+			})
+			require.ErrorIs(t, err, troupe.ErrPanic)
+			w.requireWins(c.wins, c.gold)
+		}, troupe.Reentrant())
+	}
+}
