@@ -133,7 +133,7 @@ var (
 	// ErrBadConfig: a Config or option value is invalid; the text names it.
 	ErrBadConfig error = &sentinel{code: 25, text: "troupe: bad configuration"}
 	// ErrBadHandler: an exported method of a registered type cannot be a
-	// handler; the text says which and why.
+	// handler, or a handler has changed a document that is not loaded; the text says which and why.
 	ErrBadHandler error = &sentinel{code: 26, text: "troupe: bad handler"}
 	// ErrEncoding: an argument or result cannot cross nodes, or a result does not fit the caller's
 	// variable. In the case of a result, the handler has run.

@@ -75,7 +75,7 @@ type Config struct {
 	Writers int
 
 	// OnTrouble, if set, is called for an actor whose documents cannot be saved. err is
-	// ErrTooLarge, ErrValue, ErrRefused, ErrSchema, or another error that recurs for these
+	// ErrRefused, ErrSchema, a room's ErrTooLarge or ErrValue, or another error that recurs for these
 	// documents only. No document of that actor is saved until the cause is fixed. OnTrouble is
 	// called when the problem begins and then once a minute. It is also called with
 	// ErrAlmostTooLarge when a document exceeds 3/4 of MaxDocBytes.

@@ -329,8 +329,8 @@ func fenceOf(owner Owner) (Fence, error) {
 //
 // If Save fails, the documents stay dirty. ErrUnsaved means that ctx ended first; the write
 // continues. ErrTooLarge and ErrValue mean that one document cannot be stored, and that no document
-// was saved. Unless the handler corrects that, its turn is undone. ErrFenced means that a newer owner exists and that this actor is being stopped. ErrNotLoaded
-// means that the Doc is not loaded, or is a copy that differs from the loaded Doc.
+// was saved. Unless the handler corrects that, its turn is undone. ErrFenced means that a newer
+// owner exists and that this actor is being stopped. ErrNotLoaded means that the Doc is not loaded, or is a copy that differs from the loaded Doc.
 //
 // In an atomic handler and in the handler of a durable message, Save and Delete return nil at once. The
 // write follows when the handler has succeeded; see "Atomic handlers" in docs/reference/persistence.md.

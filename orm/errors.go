@@ -14,14 +14,14 @@ var (
 	// ErrFenced means that a newer owner has loaded the document. This activation ends, and none of
 	// its further changes reach the database.
 	ErrFenced = troupe.ErrFenced
-	// ErrTooLarge means that the encoded document exceeds Config.MaxDocBytes. The document stays
-	// dirty.
+	// ErrTooLarge means that the encoded document exceeds Config.MaxDocBytes. The turn that has made it
+	// so large is undone.
 	ErrTooLarge = troupe.ErrTooLarge
 	// ErrAlmostTooLarge means that the encoded document exceeds 3/4 of Config.MaxDocBytes. The
 	// document is still saved. Only Config.OnTrouble receives this error.
 	ErrAlmostTooLarge = errors.New("orm: document is close to its limit")
-	// ErrValue means that a field contains a pointer cycle; see FieldError. The document stays
-	// dirty.
+	// ErrValue means that a field contains a pointer cycle; see FieldError. The turn that has made the
+	// cycle is undone.
 	ErrValue = errors.New("orm: value cannot be stored")
 	// ErrType means that a document type has an unsupported field; see FieldError.
 	ErrType = errors.New("orm: unsupported field type")

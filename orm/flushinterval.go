@@ -15,7 +15,7 @@ import (
 const minFlushEvery = 10 * time.Millisecond
 
 // FlushEvery replaces Config.FlushEvery for the type. A longer interval saves writes for documents that change
-// all the time, such as the state of a ticking room. A crash or a panic then loses more of their changes.
+// all the time, such as the state of a ticking room. A crash then loses more of their changes.
 // The minimum is 10 ms.
 //
 // The documents of an actor are still written together, as soon as one of them is due. The interval does not delay

@@ -120,17 +120,15 @@ func TestLostChangesAreReported(t *testing.T) {
 
 func TestOverwrittenDocKeepsItsStoredDocument(t *testing.T) {
 	reset := func(_ context.Context, p *modular) error { p.values[0] = goldModule{}; return nil }
-	for name, test := range map[string]struct {
-		overwrite func(context.Context, *modular) error
-	}{
-		"reset":   {overwrite: reset},
-		"swapped": {overwrite: func(_ context.Context, p *modular) error { slices.Reverse(p.values); return nil }},
-		"used for another key": {overwrite: func(ctx context.Context, p *modular) error {
+	for name, overwrite := range map[string]func(context.Context, *modular) error{
+		"reset":   reset,
+		"swapped": func(_ context.Context, p *modular) error { slices.Reverse(p.values); return nil },
+		"used for another key": func(ctx context.Context, p *modular) error {
 			return errors.Join(reset(ctx, p), p.values[0].doc.LoadKey(ctx, p, "c"))
-		}},
-		"in an atomic handler": {overwrite: func(ctx context.Context, p *modular) error {
+		},
+		"in an atomic handler": func(ctx context.Context, p *modular) error {
 			return troupe.RunAtomic(ctx, p, func(ctx context.Context) error { return reset(ctx, p) })
-		}},
+		},
 	} {
 		inModularWorld(t, name, func(t *testing.T, w *modularWorld) {
 			w.activate = func(ctx context.Context, p *modular) error {
@@ -139,10 +137,10 @@ func TestOverwrittenDocKeepsItsStoredDocument(t *testing.T) {
 			}
 			w.change(func(p *modular) { p.values[0].doc.Data.Gold, p.values[1].doc.Data.Gold = 1, 7 })
 			require.Empty(t, w.logged())
-			require.ErrorIs(t, w.run(1, test.overwrite), test.want)
+			require.ErrorIs(t, w.run(1, overwrite), orm.ErrNotLoaded)
 			require.Contains(t, w.logged(), "its Doc was overwritten")
 			w.change(func(p *modular) { p.values[0].earn() })
-			require.Equal(t, 1, strings.Count(w.logged(), lossMessage))
+			require.NotContains(t, w.logged(), lossMessage)
 			wantDoc(t, w.store, "player", "a", goldDoc(2))
 			wantDoc(t, w.store, "player", "b", goldDoc(7))
 		})

@@ -217,9 +217,9 @@ func TestLetterGoesWithItsState(t *testing.T) {
 		b.must(1, tellerSend, tellerArgs{To: 2, Gold: 1, Note: "c"})
 		b.must(1, tellerPay, tellerArgs{To: 2, Gold: 1, Note: "d"})
 		time.Sleep(3 * time.Second)
-		b.want(1, -7)
-		b.want(2, 7, "a", "c", "d") // b was not saved when the panic came
-		if box := b.stored(1).Mail.Box; box.Due != 0 || len(box.Out) != 0 || box.Sent != 3 {
+		b.want(1, -8)
+		b.want(2, 8, "a", "b", "c", "d") // b was not saved yet when the panic came
+		if box := b.stored(1).Mail.Box; box.Due != 0 || len(box.Out) != 0 || box.Sent != 4 {
 			t.Errorf("outbox: %+v", box)
 		}
 	})
@@ -325,14 +325,14 @@ func TestFailedHandler(t *testing.T) {
 	})
 }
 
-// TestSavedAndFailed: a handler that saves and then fails has had its effect, once (Q2).
+// TestSavedAndFailed: a handler that saves and then fails has no effect, and its message is a dead letter (Q2).
 func TestSavedAndFailed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newBank(t)
 		b.must(1, tellerAskSave, tellerArgs{To: 2, Gold: 5})
 		time.Sleep(time.Hour)
-		b.want(2, 5)
-		if dead := b.queue.Dead(); len(dead) != 0 {
+		b.want(2, 0)
+		if dead := b.queue.Dead(); len(dead) != 1 {
 			t.Errorf("dead letters: %+v", dead)
 		}
 	})

@@ -303,7 +303,7 @@ func TestFailedAttemptLeavesNoChange(t *testing.T) {
 			})
 			w.requireWins(2, 101)
 			require.Negative(t, failures)
-			require.Len(t, w.store.Documents("troupe_history_gambler"), 2)
+			require.Len(t, w.store.Documents("gambler_history"), 2)
 		})
 	}
 }

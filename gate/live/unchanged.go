@@ -27,9 +27,12 @@ func (v *View) Unchanged() {
 
 // A turnLog is the cause.Observer that notes whether a turn has ended without View.Unchanged.
 type turnLog struct {
+	cause.NoDocuments
 	declared  bool // by the running turn
 	mayDiffer bool // since the last call of take
 }
+
+var _ cause.Observer = (*turnLog)(nil)
 
 // take reports whether the data may have changed since the last call. A nil log reports true.
 func (l *turnLog) take() bool {
@@ -41,25 +44,20 @@ func (l *turnLog) take() bool {
 	return mayDiffer
 }
 
-// Observe implements cause.Observer.
-func (l *turnLog) Observe(moment cause.Moment) {
-	if moment != cause.BatchEnd {
-		l.mayDiffer = l.mayDiffer || !l.declared
-		l.declared = false
-	}
+// KeepTurn implements cause.Observer.
+func (l *turnLog) KeepTurn(string) {
+	l.mayDiffer = l.mayDiffer || !l.declared
+	l.declared = false
 }
 
-// Skip implements cause.Observer.
-func (l *turnLog) Skip(string) { l.Observe(cause.TurnEnd) }
+// UndoTurn implements cause.Observer. Data outside of documents keeps its changes.
+func (l *turnLog) UndoTurn() { l.mayDiffer, l.declared = true, false }
 
 // Interrupt implements cause.Observer. The outer handler's declaration does not cover the inner one.
 func (l *turnLog) Interrupt() (resume func()) {
 	l.mayDiffer = true
 	return func() {}
 }
-
-// Bind implements cause.Observer.
-func (*turnLog) Bind(cause.Source) {}
 
 // TurnEnd implements troupe.Attachment.
 func (*turnLog) TurnEnd() {}

@@ -38,7 +38,7 @@ type Source interface {
 	Cause() Cause
 }
 
-// Observer is an attachment with documents. Its methods run on the actor's turn.
+// Observer is an attachment that follows the turns, usually for its documents. Its methods run on the actor's turn.
 type Observer interface {
 	// Bind is called by Actor.Attach.
 	Bind(source Source)
@@ -61,3 +61,24 @@ type Observer interface {
 	// after the inner handler.
 	Interrupt() (resume func())
 }
+
+// NoDocuments is embedded by an Observer that needs only the ends and the interruptions of turns.
+type NoDocuments struct{}
+
+// Bind implements Observer.
+func (NoDocuments) Bind(Source) {}
+
+// BeginTurn implements Observer.
+func (NoDocuments) BeginTurn() {}
+
+// CheckTurn implements Observer.
+func (NoDocuments) CheckTurn() error { return nil }
+
+// UndoAttempt implements Observer.
+func (NoDocuments) UndoAttempt() {}
+
+// EndStep implements Observer.
+func (NoDocuments) EndStep() {}
+
+// SaveKeptTurns implements Observer.
+func (NoDocuments) SaveKeptTurns(context.Context) {}
