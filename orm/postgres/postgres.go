@@ -23,10 +23,12 @@ import (
 	"fmt"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/internal/conns"
 	"github.com/troupe-go/troupe/orm/internal/counts"
@@ -244,10 +246,15 @@ func (s *Store) repeatOn(ctx context.Context, p *pgxpool.Pool, idempotent bool, 
 		case idempotent && attempt == 0 && errors.Is(err, silence.ErrSilent):
 		case !deadlocked(err) || attempt >= maxRetries:
 			return err
+		case !sleep.For(ctx, deadlockPause<<attempt):
+			return err
 		}
 	}
 }
 
-// maxRetries is how often a deadlocked transaction is repeated at once; after
-// that, orm.DB repeats it with a pause.
+// maxRetries is how often the store repeats a deadlocked transaction; after that, orm.DB repeats it.
 const maxRetries = 3
+
+// deadlockPause lets the other transaction of a deadlock take its row. PostgreSQL does not reserve a row for a
+// waiting transaction, so an immediate repeat can take the row first, and cause the same deadlock.
+const deadlockPause = 100 * time.Millisecond
