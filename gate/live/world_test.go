@@ -102,9 +102,9 @@ func (t *table) Edit(_ context.Context, fn func(t *table)) error {
 	return nil
 }
 
-// world is a node with a gate, in virtual time.
+// world is a node with a gate.
 type world struct {
-	t     *testing.T
+	t     testing.TB
 	node  *troupe.Node
 	db    *orm.DB
 	gate  *gate.Gate
@@ -114,33 +114,37 @@ type world struct {
 	log   journal // of the node
 }
 
+// run runs fn in virtual time.
 func run(t *testing.T, fn func(t *testing.T, w *world)) {
-	synctest.Test(t, func(t *testing.T) {
-		w := &world{t: t, store: ormtest.NewMemory(), keys: gate.NewKeys()}
-		quiet := slog.New(slog.DiscardHandler)
-		var err error
-		w.db, err = orm.Open(t.Context(), w.store, orm.Config{Types: []*orm.Type{orm.Document[sheet]("sheet")}, Logger: quiet})
-		require.NoError(t, err)
-		w.node, err = troupe.New(troupe.Config{Name: "n", Logger: w.log.logger()})
-		require.NoError(t, err)
-		require.NoError(t, w.node.Register(troupe.Virtual[player]("player"), troupe.Virtual[table]("table"), troupe.Virtual[zone]("zone"),
-			troupe.Virtual[keeper]("keeper"), troupe.Virtual[restless]("restless"), troupe.Virtual[guest]("guest"), troupe.Virtual[rink]("rink"),
-			troupe.Virtual[wanderer]("wanderer")))
-		troupe.Provide(w.node, w.db)
-		troupe.Provide(w.node, &w.runs)
-		cluster, err := gate.Join(w.node)
-		require.NoError(t, err)
-		w.gate, err = cluster.NewGate(gate.Config{
-			Keys: w.keys, Logger: quiet, OnSlow: gate.SlowDrop,
-			Limits: gate.Limits{MessagesPerSecond: -1, WindowBytes: 32 << 10, QueueBytes: 32 << 10, BurstBytes: 1},
-		})
-		require.NoError(t, err)
-		require.NoError(t, w.node.Start(t.Context()))
-		fn(t, w)
-		require.NoError(t, w.gate.Stop(context.Background()))
-		require.NoError(t, w.node.Stop(context.Background()))
-		require.NoError(t, w.db.Close(context.Background()))
+	synctest.Test(t, func(t *testing.T) { inWorld(t, func(w *world) { fn(t, w) }) })
+}
+
+func inWorld(t testing.TB, fn func(w *world)) {
+	w := &world{t: t, store: ormtest.NewMemory(), keys: gate.NewKeys()}
+	quiet := slog.New(slog.DiscardHandler)
+	types := []*orm.Type{orm.Document[sheet]("sheet"), orm.Document[hoard]("hoard")}
+	var err error
+	w.db, err = orm.Open(t.Context(), w.store, orm.Config{Types: types, Logger: quiet})
+	require.NoError(t, err)
+	w.node, err = troupe.New(troupe.Config{Name: "n", Logger: w.log.logger()})
+	require.NoError(t, err)
+	require.NoError(t, w.node.Register(troupe.Virtual[player]("player"), troupe.Virtual[table]("table"), troupe.Virtual[zone]("zone"),
+		troupe.Virtual[keeper]("keeper"), troupe.Virtual[restless]("restless"), troupe.Virtual[guest]("guest"), troupe.Virtual[rink]("rink"),
+		troupe.Virtual[wanderer]("wanderer"), troupe.Virtual[collector]("collector")))
+	troupe.Provide(w.node, w.db)
+	troupe.Provide(w.node, &w.runs)
+	cluster, err := gate.Join(w.node)
+	require.NoError(t, err)
+	w.gate, err = cluster.NewGate(gate.Config{
+		Keys: w.keys, Logger: quiet, OnSlow: gate.SlowDrop,
+		Limits: gate.Limits{MessagesPerSecond: -1, WindowBytes: 32 << 10, QueueBytes: 32 << 10, BurstBytes: 1},
 	})
+	require.NoError(t, err)
+	require.NoError(t, w.node.Start(t.Context()))
+	fn(w)
+	require.NoError(t, w.gate.Stop(context.Background()))
+	require.NoError(t, w.node.Stop(context.Background()))
+	require.NoError(t, w.db.Close(context.Background()))
 }
 
 func (w *world) player(id int64, fn func(p *player)) {

@@ -20,34 +20,34 @@ import (
 	"github.com/troupe-go/troupe/internal/protomsg/testpb/openpb"
 )
 
-type gear struct {
+type piece struct {
 	Name  string
 	Count int64
 	Gems  []int32
 	Cache int `orm:"-"`
 }
 
-// hero is too large for the slot of a map.
-type hero struct {
+// knight is too large for the slot of a map.
+type knight struct {
 	Stats [20]int64
 	Name  string
-	Worn  *gear
+	Worn  *piece
 }
 
 type inventory struct {
 	Gold   int64
 	Name   string
 	Blob   []byte
-	Items  map[int64]gear
+	Items  map[int64]piece
 	Counts map[string]int64
 	Seen   map[int32]struct{}
-	Heroes map[string]hero
-	Pets   map[int8]*gear
+	Heroes map[string]knight
+	Pets   map[int8]*piece
 	Nested struct {
-		Shelf  []gear
+		Shelf  []piece
 		Groups map[int]map[int]int
 	}
-	Slots  [2]*gear
+	Slots  [2]*piece
 	Open   *openpb.Bag   `json:"-"`
 	Opaque *opaquepb.Bag `json:"-"`
 }
@@ -65,14 +65,14 @@ func (v *inventory) text(t *testing.T) string {
 
 func newInventory(size int) *inventory {
 	v := &inventory{
-		Blob: make([]byte, size), Items: map[int64]gear{}, Counts: map[string]int64{}, Seen: map[int32]struct{}{},
-		Heroes: map[string]hero{}, Pets: map[int8]*gear{}, Open: new(openpb.Bag), Opaque: new(opaquepb.Bag),
+		Blob: make([]byte, size), Items: map[int64]piece{}, Counts: map[string]int64{}, Seen: map[int32]struct{}{},
+		Heroes: map[string]knight{}, Pets: map[int8]*piece{}, Open: new(openpb.Bag), Opaque: new(opaquepb.Bag),
 	}
 	v.Nested.Groups = map[int]map[int]int{0: {}, 1: {}}
 	for i := range size {
-		v.Items[int64(i)], v.Counts[strconv.Itoa(i)] = gear{Name: "sword", Gems: []int32{1, 2}}, 1
+		v.Items[int64(i)], v.Counts[strconv.Itoa(i)] = piece{Name: "sword", Gems: []int32{1, 2}}, 1
 		if i%10 == 0 {
-			v.Heroes[strconv.Itoa(i/10)] = hero{Worn: new(gear)}
+			v.Heroes[strconv.Itoa(i/10)] = knight{Worn: new(piece)}
 		}
 	}
 	return v
@@ -96,7 +96,7 @@ func (v *inventory) change(r *rand.Rand) {
 		func() { delete(v.Items, int64(id)); v.Items[r.Int64N(1 << 20)] = item },
 		func() {
 			for i := range r.Int64N(40) {
-				v.Items[int64(len(v.Items))+i] = gear{}
+				v.Items[int64(len(v.Items))+i] = piece{}
 			}
 		},
 		func() { v.Counts[name]++ },
@@ -106,9 +106,9 @@ func (v *inventory) change(r *rand.Rand) {
 		func() { clear(v.Seen) },
 		func() { one.Stats[id%20]++; v.Heroes[name] = one },
 		func() { one.Worn = pet; v.Heroes[name] = one },
-		func() { delete(v.Heroes, name); v.Heroes[name] = hero{Name: name} },
-		func() { v.Pets[int8(id%4)] = &gear{Count: int64(id)} },
-		func() { v.Pets = map[int8]*gear{} },
+		func() { delete(v.Heroes, name); v.Heroes[name] = knight{Name: name} },
+		func() { v.Pets[int8(id%4)] = &piece{Count: int64(id)} },
+		func() { v.Pets = map[int8]*piece{} },
 		func() { v.Slots[id%2] = pet },
 		func() {
 			if pet != nil {
@@ -136,7 +136,7 @@ func inventoryPlan(t testing.TB) *Plan {
 
 func TestMapLayoutIsKnown(t *testing.T) {
 	require.True(t, knowsMapLayout(), "see testedRelease")
-	require.NotNil(t, storageOf(reflect.TypeFor[map[string]hero]()))
+	require.NotNil(t, storageOf(reflect.TypeFor[map[string]knight]()))
 }
 
 // FuzzSnapshot runs turns that are kept or undone. A reader with a filter must always agree with Plan.Equal.
@@ -189,16 +189,16 @@ func FuzzSnapshot(f *testing.F) {
 }
 
 func TestUndoKeepsPointersAndSharedValues(t *testing.T) {
-	template, v := &gear{Name: "template"}, newInventory(3)
-	own := &gear{Name: "own"}
+	template, v := &piece{Name: "template"}, newInventory(3)
+	own := &piece{Name: "own"}
 	v.Slots[0], v.Pets[1] = own, own
 	s := inventoryPlan(t).Snapshots(0, 0).Take(unsafe.Pointer(v))
 	own.Count, v.Slots[0] = 5, template
 	s.Undo()
 	require.Same(t, own, v.Slots[0])
 	require.Same(t, own, v.Pets[1])
-	require.Equal(t, gear{Name: "own"}, *own)
-	require.Equal(t, gear{Name: "template"}, *template)
+	require.Equal(t, piece{Name: "own"}, *own)
+	require.Equal(t, piece{Name: "template"}, *template)
 }
 
 func TestSnapshotFindsACycle(t *testing.T) {
