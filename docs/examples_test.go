@@ -143,3 +143,13 @@ func checkExamples(t *testing.T, dir string) {
 	}
 	assert.True(t, runs, "add an example with an Output comment to example_test.go")
 }
+
+func isSource(name string) bool {
+	return strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go")
+}
+
+// hasNoPackages reports whether the go command or git ignores the folder.
+func hasNoPackages(folder string) bool {
+	base := path.Base(folder)
+	return strings.ContainsAny(base[:1], "._") || slices.Contains([]string{"testdata", "node_modules", "tmp", "bin"}, base)
+}

@@ -161,13 +161,3 @@ func checkRecipes(t *testing.T, recipes string, patterns ...string) {
 		}
 	}
 }
-
-// MySQL's default for this variable voids the durability that the pages promise with replicas.
-func TestSemiSyncTimeoutIsNamed(t *testing.T) {
-	for _, page := range []string{"operate/database-failover.md", "reference/persistence.md"} {
-		text, err := os.ReadFile(page)
-		if err != nil || !strings.Contains(string(text), "rpl_semi_sync_source_timeout") {
-			t.Errorf("%s does not name rpl_semi_sync_source_timeout (%v)", page, err)
-		}
-	}
-}

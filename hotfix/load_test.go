@@ -17,7 +17,6 @@ import (
 
 	"github.com/troupe-go/troupe/internal/fixbuild"
 	"github.com/troupe-go/troupe/internal/fixfile"
-	_ "github.com/troupe-go/troupe/internal/nocache"
 )
 
 var (

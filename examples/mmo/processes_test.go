@@ -22,7 +22,6 @@ import (
 	"github.com/troupe-go/troupe/examples/mmo/content"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/client"
-	_ "github.com/troupe-go/troupe/internal/nocache"
 	"github.com/troupe-go/troupe/internal/proctest"
 	"github.com/troupe-go/troupe/internal/testlevel"
 )

@@ -18,7 +18,6 @@ import (
 	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/gate/room/internal/cards"
 	"github.com/troupe-go/troupe/gate/room/internal/cards/bots"
-	_ "github.com/troupe-go/troupe/internal/nocache"
 	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/troupetest"

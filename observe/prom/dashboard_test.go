@@ -16,7 +16,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
-	_ "github.com/troupe-go/troupe/internal/nocache"
 	"github.com/troupe-go/troupe/jobs"
 	"github.com/troupe-go/troupe/observe/prom"
 	"github.com/troupe-go/troupe/orm"

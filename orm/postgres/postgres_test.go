@@ -11,7 +11,6 @@ import (
 
 	"go.uber.org/goleak"
 
-	_ "github.com/troupe-go/troupe/internal/nocache"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )

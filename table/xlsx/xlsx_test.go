@@ -20,7 +20,6 @@ import (
 	"github.com/xuri/excelize/v2"
 	"golang.org/x/text/encoding/simplifiedchinese"
 
-	_ "github.com/troupe-go/troupe/internal/nocache"
 	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/table"
 	"github.com/troupe-go/troupe/table/xlsx"

@@ -6,8 +6,6 @@ import (
 	"os"
 	"os/exec"
 	"testing"
-
-	_ "github.com/troupe-go/troupe/internal/nocache"
 )
 
 // TestBrowser runs test/browser.mjs. It needs MMO_BROWSER=1, node, Chromium, and

@@ -10,8 +10,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	_ "github.com/troupe-go/troupe/internal/nocache"
 )
 
 // TestCompiledFunctions bounds the functions that the compiler generates for a package that uses the

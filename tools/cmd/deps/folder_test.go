@@ -11,6 +11,7 @@ import (
 
 // TestFolder takes every module from the folder that `make package` writes.
 func TestFolder(t *testing.T) {
+	long(t, "packs and installs all modules")
 	root := filepath.Join("..", "..", "..")
 	folder := filepath.Join(t.TempDir(), "modules")
 	if err := writeFolder(root, folder); err != nil {

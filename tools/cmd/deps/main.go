@@ -2,8 +2,8 @@
 
 // Deps guards what the modules of the repository pull in: the size of the root
 // module's dependency graph, packages that must never be linked into it, tidy
-// module files, a workspace that lists every module, and modules that build with the
-// versions that they require of each other. It writes those versions, and a folder that
+// module files, a workspace that lists every module, and the version at which the
+// modules require each other. It writes that version, and a folder that
 // serves the modules to `go get`.
 package main
 
@@ -42,7 +42,7 @@ var banned = []string{
 }
 
 func main() {
-	root := flag.String("root", ".", "top of the repository")
+	root := flag.String("root", "..", "top of the repository")
 	write := flag.Bool("write-work", false, "write go.work instead of checking")
 	versions := flag.String("write-versions", "", "make the modules require each other at this `commit` or version")
 	folder := flag.String("write-folder", "", "write the last commit's modules into a `folder` that can be a GOPROXY")
@@ -60,7 +60,7 @@ func main() {
 	case *version != "":
 		err = release(*root, *version, *tag)
 	default:
-		err = errors.Join(checkWork(*root), checkRoot(*root), checkTidy(*root), checkVersions(*root))
+		err = errors.Join(checkWork(*root), checkRoot(*root), checkGoVersion(*root), checkTidy(*root), checkVersions(*root))
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "deps:", err)
@@ -68,20 +68,26 @@ func main() {
 	}
 }
 
-// workspace returns the text that go.work should have. A module with a go.work
-// of its own is left out: bench and tools have dependency graphs that must not
-// raise the versions that the library is tested with.
-func workspace(root string) (string, error) {
+// workspaceModules returns the folders of the modules that belong into go.work. A module with a go.work
+// of its own is left out: bench and tools have dependency graphs that must not raise the versions that
+// the library is tested with.
+func workspaceModules(root string) ([]string, error) {
 	dirs, err := repo.Modules(root)
+	return slices.DeleteFunc(dirs, func(dir string) bool {
+		_, err := os.Stat(filepath.Join(root, dir, "go.work"))
+		return dir != "." && err == nil
+	}), err
+}
+
+// workspace returns the text that go.work should have.
+func workspace(root string) (string, error) {
+	dirs, err := workspaceModules(root)
 	if err != nil {
 		return "", err
 	}
-	text := "// Written by `make work`. Modules with a go.work of their own are not listed.\ngo " + goVersion + "\n\nuse (\n"
+	text := "// Written by `make generate`. Modules with a go.work of their own are not listed.\ngo " + goVersion + "\n\nuse (\n"
 	for _, dir := range dirs {
 		if dir != "." {
-			if _, err := os.Stat(filepath.Join(root, dir, "go.work")); err == nil {
-				continue
-			}
 			dir = "./" + dir
 		}
 		text += "\t" + dir + "\n"
@@ -107,7 +113,7 @@ func checkWork(root string) error {
 		return err
 	}
 	if string(got) != want {
-		return fmt.Errorf("go.work does not list the modules that exist; run 'make work'. want:\n%s", want)
+		return fmt.Errorf("go.work does not list the modules that exist; run 'make generate'. want:\n%s", want)
 	}
 	return nil
 }
@@ -154,8 +160,7 @@ func checkRoot(root string) error {
 	return errors.Join(errs...)
 }
 
-// checkTidy compares module files with what `go mod tidy` would write.
-func checkTidy(root string) error {
+func checkGoVersion(root string) error {
 	dirs, err := repo.Modules(root)
 	if err != nil {
 		return err
@@ -169,6 +174,19 @@ func checkTidy(root string) error {
 		if !strings.Contains(string(text), "\ngo "+goVersion+"\n") {
 			errs = append(errs, fmt.Errorf("%s/go.mod does not say go %s, as the others do", dir, goVersion))
 		}
+	}
+	return errors.Join(errs...)
+}
+
+// checkTidy compares the module files of the workspace and of the tools with what `go mod tidy` would write.
+// The other modules need large downloads, so only `make lint LEVEL=long` checks them.
+func checkTidy(root string) error {
+	dirs, err := workspaceModules(root)
+	if err != nil {
+		return err
+	}
+	var errs []error
+	for _, dir := range append(dirs, "tools") {
 		if _, err := repo.Go(filepath.Join(root, dir), "mod", "tidy", "-diff"); err != nil {
 			errs = append(errs, fmt.Errorf("%s is not tidy: %w", dir, err))
 		}

@@ -12,11 +12,17 @@ import (
 	"github.com/troupe-go/troupe/tools/internal/repo"
 )
 
+// long stands in for testlevel.Long, which this module cannot import.
+func long(t *testing.T, reason string) {
+	t.Helper()
+	if os.Getenv("TROUPE_TEST_LONG") != "1" {
+		t.Skipf("%s: run it with TROUPE_TEST_LONG=1", reason)
+	}
+}
+
 // TestRelease makes a release in a clone, and takes it from there with git, as users will.
 func TestRelease(t *testing.T) {
-	if os.Getenv("TROUPE_TEST_LONG") != "1" { // this module cannot import internal/testlevel
-		t.Skip("builds all modules: run it with TROUPE_TEST_LONG=1")
-	}
+	long(t, "builds all modules")
 	home := t.TempDir()
 	clone := filepath.Join(home, "clone")
 	t.Setenv("GIT_CONFIG_GLOBAL", filepath.Join(home, "gitconfig"))

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -49,7 +48,16 @@ func commitVersion(root, commit string) (string, error) {
 	return module.PseudoVersion("", "", time.Unix(seconds, 0).UTC(), hash[:short]), nil
 }
 
-// writeVersions makes every module require the others at version, which may be that of
+// privateVersion returns the version that private modules require while the public ones require version.
+// Their replace lines always apply, so they need not follow each commit. `go mod tidy` would raise them to a tag.
+func privateVersion(version string) string {
+	if module.IsPseudoVersion(version) {
+		return "v0.0.0"
+	}
+	return version
+}
+
+// writeVersions makes the public modules require each other at version, which may be that of
 // a release to come, or name a commit. The replace lines stay: they are for development,
 // Go ignores them in a dependency.
 func writeVersions(root, version string) error {
@@ -64,6 +72,10 @@ func writeVersions(root, version string) error {
 		return err
 	}
 	for _, dir := range dirs {
+		required := version
+		if !repo.IsPublic(dir) {
+			required = privateVersion(version)
+		}
 		dir = filepath.Join(root, dir)
 		requires, err := siblings(dir)
 		if err != nil {
@@ -71,7 +83,7 @@ func writeVersions(root, version string) error {
 		}
 		edit := []string{"mod", "edit"}
 		for _, r := range requires {
-			edit = append(edit, "-require="+r.Path+"@"+version)
+			edit = append(edit, "-require="+r.Path+"@"+required)
 		}
 		if len(requires) == 0 {
 			continue
@@ -83,79 +95,106 @@ func writeVersions(root, version string) error {
 	return nil
 }
 
-// checkVersions builds every public module as its users do: without replace lines, with
-// the commits of the other modules that it requires. Those must be part of the history.
-func checkVersions(root string) (err error) {
-	tmp, err := os.MkdirTemp("", "versions")
+// errVersions: users would get a combination of modules that is not tested.
+var errVersions = errors.New("the modules require wrong versions of each other")
+
+// checkVersions checks that all modules require one version of each other. Until the first tag, that
+// version names a commit, which must have the same public code as HEAD.
+func checkVersions(root string) error {
+	const remedy = "commit your changes, run 'go -C tools run ./cmd/deps -write-versions HEAD', and commit the module files"
+	dirs, err := repo.Modules(root)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, os.RemoveAll(tmp)) }()
-	dirs, err := repo.Public(root)
+	version, err := pinnedVersion(root)
 	if err != nil {
 		return err
 	}
-	var errs []error
-	for i, dir := range dirs {
+	for _, dir := range dirs {
+		want := version
+		if !repo.IsPublic(dir) {
+			want = privateVersion(version)
+		}
 		requires, err := siblings(filepath.Join(root, dir))
 		if err != nil {
 			return err
 		}
-		if len(requires) == 0 {
-			continue
-		}
-		if err := errors.Join(publishAll(root, filepath.Join(tmp, "proxy"), requires),
-			buildWithout(filepath.Join(root, dir), filepath.Join(tmp, fmt.Sprint(i, ".mod")), filepath.Join(tmp, "proxy"), requires)); err != nil {
-			errs = append(errs, fmt.Errorf("%s does not build with what its go.mod requires (%s %s); once the commit with "+
-				"what it needs is on main, run 'make versions': %w", dir, requires[0].Path, requires[0].Version, err))
+		for _, r := range requires {
+			if r.Version != want {
+				return fmt.Errorf("%w: %s requires %s, want %s; %s", errVersions, dir, r, want, remedy)
+			}
 		}
 	}
-	return errors.Join(errs...)
+	if !module.IsPseudoVersion(version) {
+		return nil // only a release changes a tagged version
+	}
+	commit, err := commitOf(root, version)
+	if err != nil {
+		return fmt.Errorf("%w: %w; %s", errVersions, err, remedy)
+	}
+	changed, err := changedPublicCode(root, commit, dirs)
+	if err != nil {
+		return err
+	}
+	if len(changed) > 0 {
+		return fmt.Errorf("%w: %s has changed since %s (%d files in all); %s", errVersions, changed[0], version, len(changed), remedy)
+	}
+	return nil
+}
+
+// pinnedVersion returns the first version that a public module requires of another.
+func pinnedVersion(root string) (string, error) {
+	dirs, err := repo.Public(root)
+	if err != nil {
+		return "", err
+	}
+	for _, dir := range dirs {
+		requires, err := siblings(filepath.Join(root, dir))
+		if err != nil {
+			return "", err
+		}
+		if len(requires) > 0 {
+			return requires[0].Version, nil
+		}
+	}
+	return "", fmt.Errorf("%w: no public module requires another", errVersions)
+}
+
+// changedPublicCode returns the Go files of the public modules, without tests, that differ between commit and HEAD.
+func changedPublicCode(root, commit string, modules []string) ([]string, error) {
+	args := []string{"diff", "--name-only", "-z", commit, "HEAD", "--", "*.go", ":!*_test.go", ":!*/testdata/*"}
+	for _, dir := range modules {
+		if !repo.IsPublic(dir) {
+			args = append(args, ":!"+dir+"/")
+		}
+	}
+	out, err := repo.Output(root, nil, "git", args...)
+	return strings.FieldsFunc(out, func(r rune) bool { return r == 0 }), err
+}
+
+// commitOf returns the commit or the tag that a version names. It must be in the history of HEAD.
+func commitOf(root, version string) (string, error) {
+	commit, err := module.PseudoVersionRev(version)
+	if err != nil {
+		commit = version // a release has a tag
+	}
+	if _, err := repo.Output(root, nil, "git", "merge-base", "--is-ancestor", commit, "HEAD"); err != nil {
+		return "", fmt.Errorf("%s is not in the history of this commit (is the clone shallow?): %w", version, err)
+	}
+	return commit, nil
 }
 
 // publishAll puts modules of this repository into a folder, each at the commit that its
 // version names.
 func publishAll(root, proxy string, list []module.Version) error {
 	for _, m := range list {
-		commit, err := module.PseudoVersionRev(m.Version)
+		commit, err := commitOf(root, m.Version)
 		if err != nil {
-			commit = m.Version // a release has a tag
-		}
-		if _, err := repo.Output(root, nil, "git", "merge-base", "--is-ancestor", commit, "HEAD"); err != nil {
-			return fmt.Errorf("%s is not in the history of this commit (is the clone shallow?): %w", m, err)
+			return err
 		}
 		if err := publishCommit(root, proxy, m, commit); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-// buildWithout builds the module in dir with a copy of its go.mod, in which the given
-// modules are not replaced.
-func buildWithout(dir, modfile, proxy string, replaced []module.Version) error {
-	for file, ext := range map[string]string{"go.mod": ".mod", "go.sum": ".sum"} {
-		text, err := os.ReadFile(filepath.Join(dir, file))
-		if err != nil {
-			return err
-		}
-		if err := os.WriteFile(strings.TrimSuffix(modfile, ".mod")+ext, text, 0o644); err != nil {
-			return err
-		}
-	}
-	edit := []string{"mod", "edit"}
-	for _, m := range replaced {
-		edit = append(edit, "-dropreplace="+m.Path)
-	}
-	if _, err := repo.Go(dir, append(edit, modfile)...); err != nil {
-		return err
-	}
-	env, err := proxyEnv(dir, proxy)
-	if err != nil {
-		return err
-	}
-	// The build cache has no entries for these versions. Only errors matter, so nothing is optimized or linked.
-	unoptimized := "-gcflags=" + repo.RootPath + "/...=-N -l -dwarf=false"
-	_, err = repo.Output(dir, env, "go", "list", "-export", unoptimized, "-mod=mod", "-modfile="+modfile, "./...")
-	return err
 }

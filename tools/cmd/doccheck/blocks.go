@@ -62,20 +62,22 @@ func goBlocks(file, text string) []block {
 // compile builds the blocks that are programs, each as a package of its own
 // below the ignored folder tmp/, inside the workspace. It returns how many.
 func compile(root string, blocks []block, vet bool) (int, error) {
-	dir := filepath.Join(root, "tmp", "doccheck")
+	const folder = "./tmp/_doccheck" // with the underscore, other go commands that run meanwhile skip it
+	dir := filepath.Join(root, folder)
 	if err := os.RemoveAll(dir); err != nil {
 		return 0, err
 	}
 	defer os.RemoveAll(dir)
-	count := 0
+	var packages []string
 	for i, b := range blocks {
 		if !b.program {
 			continue
 		}
-		count++
-		pkg := filepath.Join(dir, fmt.Sprintf("b%03d", i))
+		relative := fmt.Sprintf("%s/b%03d", folder, i)
+		packages = append(packages, relative)
+		pkg := filepath.Join(root, relative)
 		if err := os.MkdirAll(pkg, 0o755); err != nil {
-			return count, err
+			return 0, err
 		}
 		name := "block.go"
 		if strings.Contains(b.code, "*testing.T") {
@@ -83,22 +85,22 @@ func compile(root string, blocks []block, vet bool) (int, error) {
 		}
 		text := fmt.Sprintf("//line %s:%d\n%s", b.file, b.line, b.code)
 		if err := os.WriteFile(filepath.Join(pkg, name), []byte(text), 0o644); err != nil {
-			return count, err
+			return 0, err
 		}
 	}
-	if count == 0 {
+	if len(packages) == 0 {
 		return 0, nil
 	}
 	args := []string{"list", "-test", "-export", "-f", `{{""}}`} // compiles without linking or printing
 	if vet {
 		args = []string{"vet"}
 	}
-	cmd := exec.Command("go", append(args, "./tmp/doccheck/...")...)
+	cmd := exec.Command("go", append(args, packages...)...)
 	cmd.Dir = root
 	if out, err := cmd.CombinedOutput(); err != nil {
-		return count, fmt.Errorf("a document's program does not compile: %w\n%s", err, out)
+		return len(packages), fmt.Errorf("a document's program does not compile: %w\n%s", err, out)
 	}
-	return count, nil
+	return len(packages), nil
 }
 
 // exportedNames maps each library package's name to what it exports, read from

@@ -76,22 +76,6 @@ func TestCheckTranslation(t *testing.T) {
 	wantError(t, err, "docs/moved.md does not exist")
 }
 
-func TestCheckWidth(t *testing.T) {
-	full := "\t" + strings.Repeat("é", 76)
-	for _, tt := range []struct{ name, language, line, want string }{
-		{"fits", "go", full, ""},
-		{"too wide", "sh", full + "x", "a.md:2: 81 columns"},
-		{"copied", "go", full + "copied", ""},
-		{"output", "", full + "x", ""},
-	} {
-		t.Run(tt.name, func(t *testing.T) {
-			pages := map[string]string{"docs/start/a.md": "```" + tt.language + "\n" + tt.line + "\n```\n"}
-			_, err := checkPages(pages, []string{full + "copied\n"})
-			wantError(t, err, tt.want)
-		})
-	}
-}
-
 // wantError expects an error that contains want, or no error if want is empty.
 func wantError(t *testing.T, err error, want string) {
 	t.Helper()

@@ -4,8 +4,7 @@
 // compiled when they are whole programs; shorter ones must parse, and the names
 // they use from this project's packages must exist. All tracked files are
 // searched for words that mean something on one machine only, and translations
-// must have the sections and code of their originals. The manual's code must fit
-// the site's column.
+// must have the sections and code of their originals.
 package main
 
 import (
@@ -21,7 +20,7 @@ import (
 )
 
 func main() {
-	root := flag.String("root", ".", "top of the repository")
+	root := flag.String("root", "..", "top of the repository")
 	vet := flag.Bool("vet", false, "also run go vet on the programs; slow, because it analyzes all their dependencies")
 	flag.Parse()
 	if err := run(*root, *vet); err != nil {
@@ -36,7 +35,6 @@ func run(root string, vet bool) error {
 		return err
 	}
 	var errs []error
-	var sources []string
 	pages := map[string]string{}
 	for _, file := range files {
 		text, err := os.ReadFile(filepath.Join(root, file))
@@ -49,11 +47,9 @@ func run(root string, vet bool) error {
 		errs = append(errs, checkWords(file, string(text))...)
 		if strings.HasSuffix(file, ".md") {
 			pages[file] = string(text)
-		} else {
-			sources = append(sources, string(text))
 		}
 	}
-	blocks, err := checkPages(pages, sources)
+	blocks, err := checkPages(pages)
 	errs = append(errs, err)
 	names, err := exportedNames(root, files)
 	if err != nil {
@@ -70,16 +66,13 @@ func run(root string, vet bool) error {
 	return errors.Join(errs...)
 }
 
-// checkPages checks the translations and the width of code. It returns the Go blocks of the originals.
-func checkPages(pages map[string]string, sources []string) (blocks []block, err error) {
+// checkPages checks the translations. It returns the Go blocks of the originals.
+func checkPages(pages map[string]string) (blocks []block, err error) {
 	var errs []error
 	for _, file := range slices.Sorted(maps.Keys(pages)) {
 		if original, isTranslation := originalOf(file); isTranslation {
 			errs = append(errs, checkTranslation(file, original, pages))
 			continue
-		}
-		for _, b := range fencedBlocks(file, pages[file]) {
-			errs = append(errs, checkWidth(b, sources)...)
 		}
 		blocks = append(blocks, goBlocks(file, pages[file])...)
 	}

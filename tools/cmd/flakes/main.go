@@ -40,7 +40,7 @@ type options struct {
 
 func main() {
 	o := options{run: regexp.MustCompile("")}
-	flag.StringVar(&o.root, "root", ".", "top of the repository")
+	flag.StringVar(&o.root, "root", "..", "top of the repository")
 	flag.StringVar(&o.logs, "logs", "tmp/flakes", "directory for the output of failed runs, relative to -root")
 	flag.IntVar(&o.count, "count", 20, "runs of each package or script")
 	flag.Int64Var(&o.seed, "seed", time.Now().Unix(), "shuffle seed of the first run; each further run adds 1")

@@ -33,7 +33,7 @@ type target struct {
 }
 
 func main() {
-	root := flag.String("root", ".", "top of the repository")
+	root := flag.String("root", "..", "top of the repository")
 	each := flag.Duration("time", 10*time.Second, "how long to fuzz each target")
 	jobs := flag.Int("jobs", 2, "targets at a time; each uses one worker")
 	match := flag.String("run", "", "only targets whose dir:name matches this expression")

@@ -16,17 +16,19 @@ import (
 // RootPath is the root module; those of the other modules begin with it.
 const RootPath = "github.com/troupe-go/troupe"
 
-// public lists the modules that users install with `go get`. Only these are released and
-// checked for API changes.
+// public lists the modules that users install with `go get`. Only these are released.
 var public = []string{
 	".", "account", "cmd/troupe", "console", "flow/editor", "gate", "hotfix", "mq",
 	"observe/otel", "observe/prom", "orm/mongo", "orm/mysql", "orm/postgres", "orm/sqlite", "table/xlsx",
 }
 
+// IsPublic reports whether users install the module in dir.
+func IsPublic(dir string) bool { return slices.Contains(public, dir) }
+
 // Public returns the directories of the public modules that exist below root, in order.
 func Public(root string) ([]string, error) {
 	dirs, err := Modules(root)
-	return slices.DeleteFunc(dirs, func(dir string) bool { return !slices.Contains(public, dir) }), err
+	return slices.DeleteFunc(dirs, func(dir string) bool { return !IsPublic(dir) }), err
 }
 
 // ModulePath is the path of the module in dir.

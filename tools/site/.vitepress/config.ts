@@ -10,7 +10,6 @@ import { diagrams } from "./diagrams";
 import { LinkChecker } from "./links";
 import { chineseStart, readSidebars } from "./navigation";
 import { excluded, pageOf, repository, root, rewriteLinks } from "./pages";
-import { writeRedirects } from "./redirects";
 import { search } from "./search";
 import { markProse } from "./tables";
 
@@ -42,9 +41,8 @@ export default defineConfig({
 
   ignoreDeadLinks: true, // LinkChecker also checks anchors and the navigation
   transformHtml: (html, _file, { page }) => links.add(page, html),
-  buildEnd({ outDir }) {
+  buildEnd() {
     links.check();
-    writeRedirects(outDir, base);
   },
 
   vite: {

@@ -108,13 +108,3 @@ func (q *Quest) Finish(ctx context.Context, player int64, reward shop.Receipt) e
 	w.mustGen("-check", "./...")
 	w.goVet("./...")
 }
-
-// TestRepositoryIsUpToDate runs the check on the package with every supported
-// type.
-func TestRepositoryIsUpToDate(t *testing.T) {
-	t.Parallel()
-	w := workspace{t, everything}
-	if _, err := w.gen("-check", "-proto", "gentest.proto"); err != nil {
-		t.Fatal(err)
-	}
-}

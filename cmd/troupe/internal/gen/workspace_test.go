@@ -17,7 +17,6 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/gen"
-	_ "github.com/troupe-go/troupe/internal/nocache"
 	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
@@ -103,7 +102,7 @@ func (w workspace) gen(args ...string) (string, error) {
 	options, err := gen.ParseFlags(append([]string{"-dir", w.dir}, args...), &out)
 	check(w, err)
 	if w.dir == everything {
-		// With this repository's history, these tests would run again after every commit. make gen-check covers it.
+		// These tests must not depend on this repository's history. make lint covers it.
 		options.IgnoreHistory()
 	}
 	err = gen.Run(context.Background(), options, &out, &out)

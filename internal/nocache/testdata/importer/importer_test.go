@@ -1,5 +1,0 @@
-// SPDX-License-Identifier: MIT
-
-package importer
-
-import _ "github.com/troupe-go/troupe/internal/nocache"
