@@ -54,7 +54,7 @@ func newShell(t *testing.T) *shell {
 	s.env = append(s.env,
 		"GOWORK=", "GOFLAGS="+flags+" -modcacherw -trimpath", // so the packages of others are built once
 		"GOMODCACHE="+modules, "GOPROXY=file://"+filepath.ToSlash(cache)+"/cache/download,"+proxy,
-		"GOENV="+filepath.Join(home, "goenv"), "GOCACHE="+goEnv("GOCACHE"), "GOSUMDB=off",
+		"GOENV="+filepath.Join(home, "goenv"), "GOCACHE="+goEnv("GOCACHE"), "GOSUMDB=off", "MAKEFLAGS=",
 		"GIT_CONFIG_GLOBAL="+filepath.Join(home, "gitconfig"),
 	)
 	root, err := filepath.Abs("..")

@@ -93,7 +93,7 @@ type controlPlane struct {
 func startControlPlane(t *testing.T) *controlPlane {
 	bin := os.Getenv("TROUPE_TEST_KUBERNETES")
 	if bin == "" {
-		t.Skip("`make databases SERVERS=kubernetes` runs this test")
+		t.Skip("`.ci/databases kubernetes` runs this test")
 	}
 	port := proctest.ReservePorts(t, 3)
 	c := &controlPlane{t: t, bin: bin, procs: proctest.ForTest(t), url: "https://" + proctest.Addr(port), token: rand.Text()}

@@ -30,7 +30,7 @@ const (
 )
 
 var (
-	// otherCommand is a command that a comment offers, as in "# without make: go -C tools run ./cmd/test".
+	// otherCommand is a command that a comment offers, as in "# without make: go test -short .".
 	otherCommand = regexp.MustCompile(`(?::|：) *((?:go|make|git) .*)`)
 	exampleRow   = regexp.MustCompile("(?m)^\\| `(\\./.*?)` \\|")
 	// devFailure matches the failures after which troupe dev keeps running.
@@ -55,8 +55,8 @@ func proofOf(t *testing.T, command string) proof {
 		"cd ../mygame":                      {},
 		"go tool troupe dev":                {serves: true, flags: anyPorts, title: "mygame"},
 		// The landing check itself runs the tests.
-		"make test":                          {flags: "--dry-run", printed: `go -C tools run ./cmd/test`},
-		"go -C tools run ./cmd/test":         {flags: "-list", printed: `(?m)/gate$`},
+		"make test":                          {flags: "--dry-run", printed: `go test .* -short .* \./gate/room `},
+		"go test -short . ./orm ./gate/room": {flags: "-list=^Example$", printed: `(?m)^ok .*/gate/room\s`},
 		"go run ./examples/mmo":              {serves: true, flags: "-http 127.0.0.1:0", title: "Greenmeadow"},
 		"go run ./examples/room":             {serves: true, flags: anyPorts, title: "Spill"},
 		"go run ./examples/studio -bots 20":  {serves: true, flags: "-clients 127.0.0.1:0 -admin 127.0.0.1:0", printed: `20 bots, .* add up`},
@@ -110,7 +110,7 @@ func TestTranslatedCommands(t *testing.T) {
 // The clone is shallow, so the game uses it as a local copy, and no commit of the test reaches the module
 // cache. The test can therefore share that cache, and the compiled dependencies, with all other tests.
 func TestReadmeAndExamples(t *testing.T) {
-	testlevel.Long(t, "builds all examples") // the landing check has it as make test-readme
+	testlevel.Long(t, "builds all examples")
 	for _, program := range []string{"bash", "git", "make"} {
 		if _, err := exec.LookPath(program); err != nil {
 			proctest.Missing(t, "needs "+program)

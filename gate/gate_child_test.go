@@ -126,7 +126,7 @@ func (c *childGate) memory(t testing.TB) (bytes, goroutines, sessions int) {
 // TestAcceptSurvivesEMFILE lets a gate of 48 files run out of them, and then
 // expects it to serve as soon as some are free.
 func TestAcceptSurvivesEMFILE(t *testing.T) {
-	testlevel.Landing(t, "starts processes")
+	testlevel.Long(t, "starts processes")
 	if runtime.GOOS == "windows" {
 		t.Skip("no limit on file descriptors")
 	}

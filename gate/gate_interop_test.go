@@ -18,7 +18,7 @@ import (
 // TestTypeScriptClient runs clients/ts against a gate, over a cut connection.
 // It needs Node.js and a build of clients/ts.
 func TestTypeScriptClient(t *testing.T) {
-	testlevel.Landing(t, "starts processes")
+	testlevel.Long(t, "starts processes")
 	node, err := exec.LookPath("node")
 	if _, built := os.Stat("../clients/ts/dist/index.js"); err != nil || built != nil {
 		if os.Getenv("CI") != "" {

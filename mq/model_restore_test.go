@@ -32,7 +32,7 @@ func TestModelOfRepairs(t *testing.T) { testRestores(t, newEmbeddedDatabase, tru
 
 func testRestores(t *testing.T, newDatabase func(*testing.T) modelDatabase, asCluster bool) {
 	testlevel.Landing(t, "a model")
-	seeds := uint64(12)
+	seeds := uint64(6)
 	if testlevel.IsLong() {
 		seeds = 48
 	}

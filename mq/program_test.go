@@ -28,7 +28,7 @@ import (
 // TestProgram: an external program receives a purchase event and sends the goods. Its certificate allows nothing
 // else.
 func TestProgram(t *testing.T) {
-	testlevel.Landing(t, "starts processes")
+	testlevel.Long(t, "starts processes")
 	t.Parallel()
 	shop, err := filepath.Abs("testdata/shop")
 	require.NoError(t, err)

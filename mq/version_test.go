@@ -76,7 +76,7 @@ func TestOldServerReturns(t *testing.T) {
 func releasedServers(t *testing.T, clusterOptions string, versions ...string) (urls []string) {
 	programs := os.Getenv("TROUPE_TEST_NATS")
 	if programs == "" {
-		t.Skip("`make databases SERVERS=nats` runs this test")
+		t.Skip("`.ci/databases nats` runs this test")
 	}
 	procs, n := proctest.ForTest(t), len(versions)
 	first := proctest.ReservePorts(t, 2*n)

@@ -156,7 +156,7 @@ func newCA(t *testing.T, cluster string) *certs.CA {
 }
 
 func TestBadInput(t *testing.T) {
-	testlevel.Landing(t, "starts processes")
+	testlevel.Long(t, "starts processes")
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	defer taken.Close()

@@ -20,7 +20,7 @@ import (
 
 // TestProcessSavesBeforeItEnds changes a document that only the shutdown saves.
 func TestProcessSavesBeforeItEnds(t *testing.T) {
-	testlevel.Landing(t, "starts processes")
+	testlevel.Long(t, "starts processes")
 	// If the tests run under nohup, the children would inherit that. A handled signal is not inherited.
 	handled := make(chan os.Signal, 1)
 	signal.Notify(handled, syscall.SIGHUP)

@@ -221,7 +221,7 @@ func testAdvice[K comparable, R any](t *testing.T, keyFormat string, typed bool)
 }
 
 func TestAdviceGivesTheDesignersDataOrARefusal(t *testing.T) {
-	testlevel.Landing(t, "a large matrix")
+	testlevel.Long(t, "a large matrix")
 	t.Run("numbers", func(t *testing.T) { testAdvice[int, goodsRow[int]](t, "%d", true) })
 	t.Run("text key", func(t *testing.T) { testAdvice[string, goodsRow[string]](t, "item_%d", true) })
 	t.Run("only the key is a number", func(t *testing.T) { testAdvice[int, labelRow[int]](t, "%d", false) })

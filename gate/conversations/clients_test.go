@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"go.uber.org/goleak"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // A build is a directory with a program, for as long as the tests run.
@@ -126,10 +128,10 @@ func typescript(t *testing.T) string {
 }
 
 // csharp builds the tests of clients/cs, which also play, and returns the program, or ""
-// where there is no .NET.
+// below the long level, and where there is no .NET.
 func csharp(t *testing.T) string {
 	t.Helper()
-	if !has(t, "dotnet", "", "") {
+	if !testlevel.IsLong() || !has(t, "dotnet", "", "") {
 		return ""
 	}
 	dir := built.make(t, func(dir string) error {
@@ -150,7 +152,7 @@ func TestCSharp(t *testing.T) {
 	t.Parallel()
 	dll := csharp(t)
 	if dll == "" {
-		t.Skip("no dotnet")
+		t.Skip("a long test that needs dotnet")
 	}
 	var pushes []string
 	for _, step := range recording(t, "spaces.json") {

@@ -18,7 +18,7 @@ var cocosBuilt build
 // Only the long tests use it, because web/test/engines.mjs runs the client's own tests on that output.
 func cocos(t *testing.T) string {
 	t.Helper()
-	if !testlevel.IsLong() || typescript(t) == "" || !has(t, "node", "../../web/node_modules/@cocos", "make node-modules") {
+	if !testlevel.IsLong() || typescript(t) == "" || !has(t, "node", "../../web/node_modules/@cocos", "run .ci/setup") {
 		return ""
 	}
 	dir := cocosBuilt.make(t, func(dir string) error {

@@ -32,7 +32,7 @@ func TestCSharpLane(t *testing.T) {
 	t.Parallel()
 	dll := csharp(t)
 	if dll == "" {
-		t.Skip("no dotnet")
+		t.Skip("a long test that needs dotnet")
 	}
 	for _, web := range []bool{false, true} {
 		for first, begun := uint64(0), time.Now(); first < 100; {

@@ -46,7 +46,7 @@ func outputOf(t *testing.T, command ...string) string {
 func TestCSharpOnMono(t *testing.T) {
 	mono := monoPrefix(os.Getenv("TROUPE_TEST_MONO"))
 	if mono == "" || !testlevel.IsLong() {
-		t.Skip("make mono runs this test")
+		t.Skip("a long test that needs the Mono of `.ci/setup mono`")
 	}
 	whole, stripped := t.TempDir(), t.TempDir()
 	exe, roots := filepath.Join(whole, "tests.exe"), filepath.Join(whole, "roots.xml")

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // monoMain stands in for the transports, which Debian's Mono is too old to compile.
@@ -20,6 +22,7 @@ const monoMain = `namespace Troupe {
 
 // TestAccountOnMono uses the class library of Unity, which needs the thread pool in more cases than that of .NET.
 func TestAccountOnMono(t *testing.T) {
+	testlevel.Long(t, "needs .NET and Mono")
 	t.Parallel()
 	const library = "/usr/lib/mono/4.5"
 	if !has(t, "dotnet", "", "") || !has(t, "mono", library+"/System.Net.Http.dll", "install libmono-system-net-http4.0-cil") {

@@ -158,7 +158,7 @@ func TestDuelInCSharp(t *testing.T) {
 	t.Parallel()
 	dll := csharp(t)
 	if dll == "" {
-		t.Skip("no dotnet")
+		t.Skip("a long test that needs dotnet")
 	}
 	playDuel(t, false, "dotnet", dll, "duel")
 }

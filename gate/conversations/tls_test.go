@@ -29,7 +29,7 @@ func TestCSharpOverTLS(t *testing.T) {
 	t.Parallel()
 	dll := csharp(t)
 	if dll == "" {
-		t.Skip("no dotnet")
+		t.Skip("a long test that needs dotnet")
 	}
 	w := newWorld(t, time.Minute)
 	addr, trusted := tlsInFrontOf(t, w.ports[0].addr)

@@ -254,7 +254,7 @@ func TestClientsLearnThatTheDatabaseHasStoppedTheirMatch(t *testing.T) {
 }
 
 func TestEachWayToCallACommandHasItsChecks(t *testing.T) {
-	testlevel.Landing(t, "a large matrix")
+	testlevel.Long(t, "a large matrix")
 	ways := map[string]func(ctx context.Context, p *cards.Player, key string, n int64) error{
 		"own seat": func(ctx context.Context, p *cards.Player, _ string, n int64) error {
 			seat, err := cards.CasinoOfSeat(p).Move(ctx, n)

@@ -132,7 +132,7 @@ var errInterrupted = errors.New("interrupted")
 
 // The run ends at each save of both stores, after that has applied none, half or all of its groups.
 func TestInterruptionAtEachWrite(t *testing.T) {
-	testlevel.Landing(t, "a large matrix")
+	testlevel.Long(t, "a large matrix")
 	for _, applied := range []float64{0, 0.5, 1} {
 		for failing, finished := 1, false; !finished; failing++ {
 			synctest.Test(t, func(t *testing.T) { finished = testInterruption(t, failing, applied) })

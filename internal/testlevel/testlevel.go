@@ -3,8 +3,8 @@
 // Package testlevel assigns a test to one of three levels. Each level includes the ones before it.
 //
 //	quick    go test -short                make test
-//	landing  go test                       .ci/run
-//	long     TROUPE_TEST_LONG=1 go test    make ci
+//	landing  go test                       make test LEVEL=landing
+//	long     TROUPE_TEST_LONG=1 go test    make test LEVEL=long
 //
 // A test that calls none of these functions is quick. docs/contributing/tests.md says which level a test belongs to.
 package testlevel

@@ -27,7 +27,7 @@ type libraryRows struct {
 // TestHomesOfTheLibrarysRows computes the homes of the rows that the library's parts really save. If a part changes
 // the name of a table or the format of a key, and homes.go does not follow, those rows get further homes.
 func TestHomesOfTheLibrarysRows(t *testing.T) {
-	testlevel.Landing(t, "builds a program with all parts")
+	testlevel.Long(t, "builds a program with all parts")
 	var log strings.Builder
 	cmd := exec.CommandContext(t.Context(), "go", "run", "./internal/libraryrows")
 	cmd.Dir, cmd.Stderr = "../../chaos", &log

@@ -41,7 +41,7 @@ type deployment struct {
 func mongod(t *testing.T) string {
 	program := os.Getenv("TROUPE_TEST_MONGOD")
 	if program == "" {
-		t.Skip("set TROUPE_TEST_MONGOD to the program mongod, or run `make databases SERVERS=mongodb`")
+		t.Skip("set TROUPE_TEST_MONGOD to the program mongod, or run `.ci/databases mongodb`")
 	}
 	return program
 }

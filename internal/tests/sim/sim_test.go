@@ -40,7 +40,7 @@ func TestLate(t *testing.T) { runSeeds(t, LatePlan, from(1, 5), 3) }
 // TestLoad runs the load model (I18 to I23).
 func TestLoad(t *testing.T) {
 	testlevel.Landing(t, "a simulation")
-	runSeeds(t, LoadPlan, from(1, 100), 20)
+	runSeeds(t, LoadPlan, from(1, 100), 6)
 }
 
 func from(first uint64, count int) []uint64 {

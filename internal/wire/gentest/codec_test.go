@@ -47,7 +47,7 @@ func TestAllPathsAgree(t *testing.T) {
 }
 
 func TestDamagedInput(t *testing.T) {
-	testlevel.Landing(t, "a large matrix")
+	testlevel.Long(t, "a large matrix")
 	t.Run("Echo", func(t *testing.T) { wiretest.New(t, gameEcho.AppendArgs, gameEcho.ParseArgs).Mutate(t) })
 	t.Run("Odd", func(t *testing.T) { wiretest.New(t, gameOdd.AppendArgs, gameOdd.ParseArgs).Mutate(t) })
 	t.Run("Trees", func(t *testing.T) { wiretest.New(t, gameTrees.AppendArgs, gameTrees.ParseArgs).Mutate(t) })

@@ -61,7 +61,7 @@ func (w watched) requireRollback(t *testing.T, change func()) {
 
 // Package proto is the model for detecting, storing and undoing random changes.
 func TestRandomMessages(t *testing.T) {
-	testlevel.Landing(t, "a large matrix")
+	testlevel.Landing(t, "a model")
 	for _, m := range []proto.Message{new(openpb.Bag), new(opaquepb.Bag), new(opaquepb.Item), new(nextpb.Item), new(structpb.Struct)} {
 		r, w := rand.New(rand.NewPCG(1, 2)), watch(t, m)
 		for range 1000 {

@@ -68,11 +68,11 @@ func TestCheckTranslation(t *testing.T) {
 				"docs/start/a.md":       original,
 				"docs/zh-CN/start/a.md": strings.ReplaceAll(original, tt.old, tt.new),
 				"docs/zh-CN/README.md":  "# 手册\n",
-			}, nil)
+			})
 			wantError(t, err, tt.want)
 		})
 	}
-	_, err := checkPages(map[string]string{"docs/zh-CN/moved.md": original}, nil)
+	_, err := checkPages(map[string]string{"docs/zh-CN/moved.md": original})
 	wantError(t, err, "docs/moved.md does not exist")
 }
 

@@ -18,7 +18,7 @@ import (
 // TestCharts compares the palette of a package with the committed one, and runs a
 // chart with it.
 func TestCharts(t *testing.T) {
-	testlevel.Landing(t, "a large matrix")
+	testlevel.Long(t, "a large matrix")
 	t.Parallel()
 	const generated = "beast/beast_charts_troupe.go"
 	archive := parseArchive(t, "charts.txtar")

@@ -70,6 +70,7 @@ const tsConfig = `{"compilerOptions": {
 // read and write what Go wrote. TROUPE_NODE_MODULES names a directory with
 // typescript 5 and @bufbuild/protobuf 2.
 func TestTypeScriptClient(t *testing.T) {
+	testlevel.Long(t, "starts the compiler of another language")
 	t.Parallel()
 	modules := os.Getenv("TROUPE_NODE_MODULES")
 	if modules == "" {
@@ -96,15 +97,13 @@ func TestTypeScriptClient(t *testing.T) {
 	// Mini games have no TextEncoder and TextDecoder.
 	w.write("minigame.cjs", "delete globalThis.TextEncoder; delete globalThis.TextDecoder;")
 	run(t, dir, "node", "--require", "./minigame.cjs", "check.mjs", file, "GameEchoArgs")
-	if !testlevel.IsLong() {
-		return
-	}
 	run(t, "../../../../web", "node", "test/cocos.mjs", dir, filepath.Join(dir, "game.ts"))
 	run(t, dir, "node", "--require", "./minigame.cjs", "check.mjs", file, "GameEchoArgs")
 }
 
 // TestCSharpClient is the same for C#, with the compiler and runtime of mono.
 func TestCSharpClient(t *testing.T) {
+	testlevel.Long(t, "starts the compiler of another language")
 	t.Parallel()
 	need(t, "mcs", "mono")
 	file, dir := samples(t), t.TempDir()
@@ -118,6 +117,7 @@ func TestCSharpClient(t *testing.T) {
 // TestProtoFile compiles the emitted .proto. Package gentest compares messages
 // made from it with the codecs.
 func TestProtoFile(t *testing.T) {
+	testlevel.Long(t, "starts the compiler of another language")
 	t.Parallel()
 	need(t, "protoc")
 	out := filepath.Join(t.TempDir(), "gentest.binpb")

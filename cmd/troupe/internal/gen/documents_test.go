@@ -49,7 +49,7 @@ func refusals(err error) map[string]string {
 }
 
 func TestLockedDocuments(t *testing.T) {
-	testlevel.Landing(t, "a large matrix")
+	testlevel.Long(t, "a large matrix")
 	t.Parallel()
 	const version, raised = "orm.Version(2)", "orm.Version(3), orm.Upgrade(2, nil)"
 	cases := []struct {

@@ -66,7 +66,7 @@ func revertedInn(t *testing.T, edits ...string) workspace {
 }
 
 func TestRevertedEntriesKeepTheirMeanings(t *testing.T) {
-	testlevel.Landing(t, "a large matrix")
+	testlevel.Long(t, "a large matrix")
 	t.Parallel()
 	feature := func(name, typ string) []string {
 		field := name + " " + typ
@@ -214,7 +214,7 @@ func TestAfterARevert(t *testing.T) {
 }
 
 func TestMovedActor(t *testing.T) {
-	testlevel.Landing(t, "a large matrix")
+	testlevel.Long(t, "a large matrix")
 	t.Parallel()
 	const other = "package inn\nimport \"github.com/troupe-go/troupe\"\ntype Cook struct{ troupe.Actor }"
 	for name, leave := range map[string]func(w workspace){

@@ -15,7 +15,7 @@ import (
 )
 
 func TestGeneratedFileHasOnlyTheGame(t *testing.T) {
-	testlevel.Landing(t, "a large matrix")
+	testlevel.Long(t, "a large matrix")
 	t.Parallel()
 	w := newWorkspace(t, []txtar.File{{Name: "game.go", Data: []byte(roomGame)}})
 	w.mustGen(".")

@@ -12,7 +12,7 @@ import (
 )
 
 func TestNamespaceIsStable(t *testing.T) {
-	testlevel.Landing(t, "a large matrix")
+	testlevel.Long(t, "a large matrix")
 	t.Parallel()
 	w := newWorkspace(t, nil)
 	addPackage := func(name, actor string) {

@@ -16,7 +16,7 @@ var warningLine = regexp.MustCompile(`^(.*):(\d+):(\d+): warning: (.*)$`)
 
 // TestHiddenHandlersAreWarnings: such code was valid in a release, so it must still generate.
 func TestHiddenHandlersAreWarnings(t *testing.T) {
-	testlevel.Landing(t, "a large matrix")
+	testlevel.Long(t, "a large matrix")
 	t.Parallel()
 	w := newWorkspace(t, parseArchive(t, "overrides.txtar").Files)
 	printed := w.mustGen(".")

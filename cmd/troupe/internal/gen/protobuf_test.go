@@ -68,7 +68,7 @@ func TestLockOfMessages(t *testing.T) {
 }
 
 func TestTagsWithMessages(t *testing.T) {
-	testlevel.Landing(t, "a large matrix")
+	testlevel.Long(t, "a large matrix")
 	t.Parallel()
 	w := newWorkspace(t, nil)
 	w.useMessages("openpb", `json:"id,omitempty"`, `orm:"index"`)

@@ -18,7 +18,7 @@ func referencesWorkspace(t *testing.T) workspace {
 }
 
 func TestReferencesFromTheFirstRun(t *testing.T) {
-	testlevel.Landing(t, "a large matrix")
+	testlevel.Long(t, "a large matrix")
 	w := referencesWorkspace(t)
 	w.mustGen("./...")
 	require.Contains(t, w.read("player/playerref/actor-refs_troupe.go"), "func PlayerOf(")
@@ -63,7 +63,7 @@ func TestReferencesKeepTheLock(t *testing.T) {
 }
 
 func TestReferencesRefuseCycles(t *testing.T) {
-	testlevel.Landing(t, "a large matrix")
+	testlevel.Long(t, "a large matrix")
 	w := referencesWorkspace(t)
 	w.write("player/playerref/card.go", "package playerref\n\ntype Card struct{ Level int32 }\n")
 	w.replace("guild/guild.go", "Leader(ctx context.Context", "Leader(ctx context.Context, c playerref.Card")

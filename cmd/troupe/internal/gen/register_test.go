@@ -76,7 +76,7 @@ func TestRegisteredKinds(t *testing.T) {
 // TestEmbeddedActors: an actor has the handlers of the one that it embeds, and
 // references of its own, instead of the dispatcher of the other.
 func TestEmbeddedActors(t *testing.T) {
-	testlevel.Landing(t, "a large matrix")
+	testlevel.Long(t, "a large matrix")
 	t.Parallel()
 	w := newWorkspace(t, []txtar.File{{Name: "town.go", Data: []byte(registered + `
 // King is a Duel that can do more.

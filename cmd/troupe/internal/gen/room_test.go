@@ -21,7 +21,7 @@ import (
 // Package gate/conversations runs the generated code of a room with the clients of all languages.
 
 func TestRoomErrorsPointAtTheSource(t *testing.T) {
-	testlevel.Landing(t, "a large matrix")
+	testlevel.Long(t, "a large matrix")
 	t.Parallel()
 	w := newWorkspace(t, parseArchive(t, "room_errors.txtar").Files)
 	_, err := w.gen(".")
@@ -93,7 +93,7 @@ func commandGame(parameters ...string) []txtar.File {
 
 // TestCommandParametersHideNoGeneratedName gives a command a parameter for each name that is used beside its parameters.
 func TestCommandParametersHideNoGeneratedName(t *testing.T) {
-	testlevel.Landing(t, "a large matrix")
+	testlevel.Long(t, "a large matrix")
 	t.Parallel()
 	w := newWorkspace(t, commandGame("probe"))
 	w.mustGen(".")

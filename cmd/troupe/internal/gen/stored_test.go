@@ -76,7 +76,7 @@ func refusalsByNumber(err error) map[string]string {
 }
 
 func TestLockedValues(t *testing.T) {
-	testlevel.Landing(t, "a large matrix")
+	testlevel.Long(t, "a large matrix")
 	t.Parallel()
 	cases := []struct {
 		name  string

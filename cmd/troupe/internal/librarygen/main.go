@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 // Librarygen writes the generated code that the library ships for all games; see model.Libraries.
-// "make generate" runs it, and "make gen-check" runs it with -check.
+// "make generate" runs it, and "make lint" runs it with -check.
 package main
 
 import (

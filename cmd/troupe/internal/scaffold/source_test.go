@@ -77,7 +77,7 @@ func newOrigin(t *testing.T) folder {
 }
 
 func TestKindsOfCopy(t *testing.T) {
-	testlevel.Landing(t, "runs git and the go command many times")
+	testlevel.Long(t, "runs git and the go command many times")
 	const unpublished = "not on a branch of a git remote"
 	origin := newOrigin(t)
 	for _, c := range []struct {

@@ -68,7 +68,7 @@ func awkward() []report.Field {
 }
 
 func TestTypeScriptTypes(t *testing.T) {
-	testlevel.Landing(t, "starts processes")
+	testlevel.Long(t, "starts processes")
 	t.Parallel()
 	dir := t.TempDir()
 	must(t, writeFile(filepath.Join(dir, "tables.ts"), typeScript(awkward())))
@@ -80,7 +80,7 @@ export const wrong = (t: ClientTables): string => t.Items[0].Aduration;
 }
 
 func TestCSharpTypes(t *testing.T) {
-	testlevel.Landing(t, "starts processes")
+	testlevel.Long(t, "starts processes")
 	t.Parallel()
 	dir := t.TempDir()
 	must(t, writeFile(filepath.Join(dir, "Tables.cs"), cSharp(awkward(), "My.Game")))

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package identity_test
+package identitytest
 
 import (
 	"fmt"
