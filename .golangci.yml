@@ -5,6 +5,7 @@ version: "2"
 
 run:
   tests: true
+  allow-parallel-runners: true # each checkout has its own cache
 
 linters:
   default: none

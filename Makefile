@@ -7,7 +7,8 @@ SHELL       := bash
 MAKEFLAGS   += --no-print-directory
 .PHONY: test race lint web generate long faults site package release
 
-LEVEL := quick
+LEVEL    := quick
+PACKAGES :=
 ifeq ($(filter $(LEVEL),quick landing long),)
 $(error LEVEL must be quick, landing or long)
 endif
@@ -42,7 +43,9 @@ PORTABLE := . ./orm ./troupetest ./transport ./leaderboard ./matchmaking ./inter
 # The landing check leaves out the packages whose tests mostly start processes, and the simulation of Raft.
 LONG_ONLY      := ./chaos% ./examples/mmo% ./examples/room% ./examples/studio% ./internal/tests/coresim
 LANDING_ANYWAY := ./chaos/compat ./chaos/mutants ./chaos/systemtest/fleet ./chaos/systemtest/launched ./examples/mmo/game
-LANDING         = $(filter-out $(LONG_ONLY),$(call tested,work $(STARTERS))) $(LANDING_ANYWAY)
+# The slowest packages start first, so that no CPU waits for them at the end.
+SLOWEST        := ./orm/mysql ./orm/postgres ./mq ./gate/... ./account
+LANDING         = $(LANDING_ANYWAY) $(filter-out $(LONG_ONLY),$(call tested,$(SLOWEST) work $(STARTERS)))
 
 RACE := ./mq ./gate . ./internal/tests/clustertest ./orm ./transport ./internal/core/...
 # The modules left out have no goroutines of their own, or dependencies that take minutes to build with the race detector.

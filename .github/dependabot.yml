@@ -36,7 +36,7 @@ updates:
       go: # one pull request, so that all modules keep the same versions
         patterns: ["*"]
     ignore:
-      - dependency-name: github.com/troupe-go/troupe* # make versions sets these
+      - dependency-name: github.com/troupe-go/troupe* # tools/cmd/deps sets these
       # raft-boltdb 2.3.1 does not build with these versions. They would block the whole pull request.
       - dependency-name: github.com/hashicorp/raft
         versions: [">= 1.8.0"]

@@ -6,8 +6,12 @@ on:
     branches: [main]
   workflow_call:
     inputs:
-      targets:
-        description: A JSON list of the parallel stages, each with its make targets
+      setup:
+        description: The arguments of .ci/setup
+        type: string
+        default: ""
+      command:
+        description: The shell commands that run instead of .ci/run
         type: string
         required: true
       runner:
@@ -20,13 +24,8 @@ permissions:
 
 jobs:
   check:
-    strategy:
-      fail-fast: false
-      matrix:
-        # The first three jobs are .ci/run. The last adds the hot fix tests.
-        targets: ${{ fromJSON(inputs.targets || '["test test-landing test-programs", "static compat test-readme", "web race-core", "test-hotfix"]') }}
     runs-on: ${{ inputs.runner || 'ubuntu-latest' }}
-    timeout-minutes: ${{ inputs.targets && 180 || 60 }}
+    timeout-minutes: ${{ inputs.command && 240 || 60 }}
     # .ci/setup installs Debian packages as root. Tests of full disks mount small file systems.
     container:
       image: golang:1.27-bookworm
@@ -36,31 +35,35 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # the compatibility checks read the released commits
+          fetch-depth: 0 # the checks read the pinned commit and the history of the lock files
           persist-credentials: false
       - run: git config --system --add safe.directory '*'
       - uses: actions/cache@v5
+        if: ${{ !inputs.command }} # the other commands have other build flags
         with:
           path: |
             /go/cache
             /go/pkg/mod
-          key: go-${{ runner.arch }}-${{ matrix.targets }}-${{ github.sha }}
-          restore-keys: go-${{ runner.arch }}-${{ matrix.targets }}-
+          key: go-${{ runner.arch }}-${{ github.sha }}
+          restore-keys: go-${{ runner.arch }}-
       - uses: actions/setup-node@v5
         with:
           node-version: 26
           package-manager-cache: false
-      - uses: actions/setup-dotnet@v5
-        with:
-          dotnet-version: 10.0.x
-      - uses: mamba-org/setup-micromamba@v3 # for MongoDB, and the servers of `make databases`
+      - uses: mamba-org/setup-micromamba@v3 # for MongoDB, .NET, and the servers of .ci/databases
         with:
           init-shell: none
           micromamba-binary-path: /usr/local/bin/micromamba
-      - name: Run .ci/run
+      - run: .ci/run
+        if: ${{ !inputs.command }}
+      - name: Run the command
+        if: inputs.command
         shell: bash
         env:
-          TARGETS: ${{ matrix.targets }}
+          SETUP: ${{ inputs.setup }}
+          COMMAND: ${{ inputs.command }}
         run: |
-          read -ra targets <<<"$TARGETS"
-          .ci/run -fresh "${targets[@]}"
+          read -ra groups <<<"$SETUP"
+          .ci/setup "${groups[@]}"
+          source tmp/env
+          bash -euo pipefail -c "$COMMAND"

@@ -13,7 +13,7 @@ jobs:
     uses: ./.github/workflows/check.yml
     with:
       runner: ubuntu-24.04-arm
-      targets: '["test-landing"]'
+      command: make test LEVEL=landing
 
   desktop:
     strategy:
@@ -42,4 +42,4 @@ jobs:
           .ci/starter go run ./cmd/troupe new -arena
       - name: Run the quick tests
         if: ${{ !cancelled() }}
-        run: go -C tools run ./cmd/test
+        run: sed -n 's/^PORTABLE := //p' Makefile | xargs go test -short -count=1

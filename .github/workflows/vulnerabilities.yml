@@ -3,8 +3,6 @@ name: Vulnerabilities
 on:
   pull_request:
     paths: ["**/go.mod", "**/go.sum"]
-  schedule:
-    - cron: "43 4 * * *"
   workflow_call:
   workflow_dispatch:
 
@@ -23,4 +21,4 @@ jobs:
         with:
           go-version: 1.27.x
           check-latest: true # the standard library is checked too
-      - run: make vuln
+      - run: go run golang.org/x/vuln/cmd/govulncheck@v1.11.0 github.com/troupe-go/troupe/... ./cmd/troupe/internal/scaffold/_game ./cmd/troupe/internal/scaffold/_arena

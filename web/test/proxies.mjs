@@ -53,7 +53,7 @@ function start(program, args, env) {
   const child = spawn(program, args, { cwd: dir, env: { ...process.env, ...env }, stdio: ["ignore", "pipe", "pipe"] });
   child.log = `$ ${program} ${args.join(" ")}\n`;
   for (const output of [child.stdout, child.stderr]) output.on("data", (chunk) => { child.log += chunk; });
-  child.on("error", (err) => { child.log += `${err.message}; \`.ci/run proxies\` installs the proxies\n`; });
+  child.on("error", (err) => { child.log += `${err.message}; \`.ci/setup proxies\` installs the proxies\n`; });
   child.ended = new Promise((resolve) => { child.on("close", resolve); });
   running.add(child);
   return child;
