@@ -6,8 +6,8 @@ require (
 	github.com/coder/websocket v1.8.17
 	github.com/gorilla/websocket v1.5.3
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/gate v0.0.0-20270105081136-4d6739c7736c
+	github.com/troupe-go/troupe v0.0.0
+	github.com/troupe-go/troupe/gate v0.0.0
 	github.com/xtaci/kcp-go/v5 v5.7.6
 )
 

@@ -6,15 +6,15 @@ require (
 	github.com/go-sql-driver/mysql v1.11.0
 	github.com/jackc/pgx/v5 v5.14.1
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/console v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/flow/editor v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/gate v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/hotfix v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/mq v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/orm/mysql v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/orm/postgres v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/table/xlsx v0.0.0-20270105081136-4d6739c7736c
+	github.com/troupe-go/troupe v0.0.0
+	github.com/troupe-go/troupe/console v0.0.0
+	github.com/troupe-go/troupe/flow/editor v0.0.0
+	github.com/troupe-go/troupe/gate v0.0.0
+	github.com/troupe-go/troupe/hotfix v0.0.0
+	github.com/troupe-go/troupe/mq v0.0.0
+	github.com/troupe-go/troupe/orm/mysql v0.0.0
+	github.com/troupe-go/troupe/orm/postgres v0.0.0
+	github.com/troupe-go/troupe/table/xlsx v0.0.0
 	go.uber.org/goleak v1.3.0
 	golang.org/x/text v0.45.0
 )

@@ -5,11 +5,11 @@ go 1.27.0
 require (
 	github.com/coder/websocket v1.8.17
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/console v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/gate v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/mq v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/orm/mysql v0.0.0-20270105081136-4d6739c7736c
+	github.com/troupe-go/troupe v0.0.0
+	github.com/troupe-go/troupe/console v0.0.0
+	github.com/troupe-go/troupe/gate v0.0.0
+	github.com/troupe-go/troupe/mq v0.0.0
+	github.com/troupe-go/troupe/orm/mysql v0.0.0
 	google.golang.org/protobuf v1.36.12
 )
 

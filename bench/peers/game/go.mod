@@ -5,12 +5,12 @@ go 1.27.0
 require (
 	github.com/coder/websocket v1.8.17
 	github.com/jackc/pgx/v5 v5.14.1
-	github.com/troupe-go/troupe v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/account v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/bench v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/console v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/gate v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/orm/postgres v0.0.0-20270105081136-4d6739c7736c
+	github.com/troupe-go/troupe v0.0.0
+	github.com/troupe-go/troupe/account v0.0.0
+	github.com/troupe-go/troupe/bench v0.0.0
+	github.com/troupe-go/troupe/console v0.0.0
+	github.com/troupe-go/troupe/gate v0.0.0
+	github.com/troupe-go/troupe/orm/postgres v0.0.0
 	golang.org/x/sync v0.25.0
 	golang.org/x/sys v0.51.0
 	google.golang.org/protobuf v1.36.12

@@ -5,11 +5,11 @@ go 1.27.0
 require (
 	github.com/go-sql-driver/mysql v1.11.0
 	github.com/jackc/pgx/v5 v5.14.1
-	github.com/troupe-go/troupe v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/bench v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/orm/mysql v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/orm/postgres v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/orm/sqlite v0.0.0-20270105081136-4d6739c7736c
+	github.com/troupe-go/troupe v0.0.0
+	github.com/troupe-go/troupe/bench v0.0.0
+	github.com/troupe-go/troupe/orm/mysql v0.0.0
+	github.com/troupe-go/troupe/orm/postgres v0.0.0
+	github.com/troupe-go/troupe/orm/sqlite v0.0.0
 	go.etcd.io/bbolt v1.5.1
 	gorm.io/driver/mysql v1.6.0
 	gorm.io/driver/postgres v1.6.0

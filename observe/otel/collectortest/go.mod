@@ -4,8 +4,8 @@ go 1.27.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/observe/otel v0.0.0-20270105081136-4d6739c7736c
+	github.com/troupe-go/troupe v0.0.0
+	github.com/troupe-go/troupe/observe/otel v0.0.0
 	go.opentelemetry.io/collector/component/componenttest v0.167.0
 	go.opentelemetry.io/collector/confmap v1.73.0
 	go.opentelemetry.io/collector/consumer/consumertest v0.167.0
@@ -59,7 +59,7 @@ require (
 	github.com/pierrec/lz4/v4 v4.1.35 // indirect
 	github.com/pires/go-proxyproto v0.16.0 // indirect
 	github.com/rs/cors v1.11.1 // indirect
-	github.com/troupe-go/troupe/gate v0.0.0-20270105081136-4d6739c7736c // indirect
+	github.com/troupe-go/troupe/gate v0.0.0 // indirect
 	go.etcd.io/bbolt v1.5.1 // indirect
 	go.opentelemetry.io/auto/sdk v1.2.2 // indirect
 	go.opentelemetry.io/collector/client v1.73.0 // indirect
