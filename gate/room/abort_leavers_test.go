@@ -14,6 +14,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/gate/room/internal/cards"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // A ruleLog has the calls of the rules that end a stay.
@@ -55,6 +56,7 @@ func (l *ruleLog) game(onLeave func(c *cards.Casino)) release {
 }
 
 func TestLeaverOfAPausedRoomPrecedesItsAbort(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	aborts := map[string]func(w *casino, key string){
 		"operator": func(w *casino, key string) { require.NoError(w.t, w.call(troupe.Name("casino", key), "AbortRoom")) },
 		"MaxPause": func(*casino, string) { time.Sleep(70 * time.Second) },

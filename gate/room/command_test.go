@@ -18,6 +18,7 @@ import (
 
 // TestDirectCommands has the gate, the player and the room on three nodes.
 func TestDirectCommands(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inWorld(t, 5, func(t *testing.T, w *world) {
 		ann, nodes := w.spread("race", "")
 		time.Sleep(time.Second)

@@ -108,6 +108,7 @@ func TestAtMostFourPlayersLoseToOneCommand(t *testing.T) {
 }
 
 func TestVictimsOutlastTheirBuild(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inCasino(t, 1, fragileDuel, func(t *testing.T, w *casino) {
 		for id := int64(1); id <= 5; id++ {
 			next := fragileDuel
@@ -123,6 +124,7 @@ func TestVictimsOutlastTheirBuild(t *testing.T) {
 }
 
 func TestTimeoutWaitsForTheWatchdogsVictims(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inCasino(t, 1, fragileDuel, func(t *testing.T, w *casino) {
 		for id := int64(1); id <= 4; id++ {
 			w.failForOne(w.openDuel(id, 100+id))
@@ -142,6 +144,7 @@ func TestTimeoutWaitsForTheWatchdogsVictims(t *testing.T) {
 }
 
 func TestOneGrieferCountsOnce(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inCasino(t, 1, brokenDuel, func(t *testing.T, w *casino) {
 		players := w.pairs(6)
 		for i := 0; i < len(players); i += 2 {
@@ -240,6 +243,7 @@ func TestPauseOfACommandFollowsItsRoom(t *testing.T) {
 }
 
 func TestRestartedRoomWaitsForItsBlockedPlayer(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for name, resume := range map[string]func(w *casino){
 		"its return": func(w *casino) { w.connect(1) },
 		"another build": func(w *casino) {

@@ -10,12 +10,14 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/internal/wakeup"
 	"github.com/troupe-go/troupe/matchmaking"
 )
 
 // The erasure activates the room, which recalls its present players before it learns of the erasure.
 func TestRecallCreatesNoErasedPlayer(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for _, nodes := range []int{1, 3} {
 		t.Run(fmt.Sprint(nodes, " nodes"), func(t *testing.T) {
 			inCasino(t, nodes, release{move: brokenDuel.move, startingGold: 500}, func(t *testing.T, w *casino) {

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/server"
 )
 
@@ -74,6 +75,7 @@ func (w *world) roomsOnPage(text, state string) (refs []string) {
 }
 
 func TestPageListsRestingRooms(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inGame(t, 1, withOperators(&logBuffer{}), func(t *testing.T, w *world) {
 		var want []string
 		for i := range int64(53) {

@@ -14,6 +14,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/gate/room/internal/cards"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -28,6 +29,7 @@ var brokenReleases = map[string]release{
 }
 
 func TestBadDeployPausesUntilTheRollback(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for name, broken := range brokenReleases {
 		t.Run(name, func(t *testing.T) {
 			inCasino(t, 1, release{}, func(t *testing.T, w *casino) {
@@ -68,6 +70,7 @@ func TestBadDeployPausesUntilTheRollback(t *testing.T) {
 }
 
 func TestRoomThatCannotActivateStopsItsClock(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inCasino(t, 1, release{}, func(t *testing.T, w *casino) {
 		players, key := w.gamble(1, 2)
 		w.onRoom(key, func(c *cards.Casino) { c.SetTimeout(time.Minute) })
@@ -136,6 +139,7 @@ func TestHotFixEndsThePause(t *testing.T) {
 }
 
 func TestPauseEndsDespiteRestarts(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	for _, name := range []string{"tick", "upgrade", "activation"} {
 		broken := brokenReleases[name]
 		limited := release{state: broken.state, cannotActivate: name == "activation", rules: func(c *cards.Casino, r *gameRules) {

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/gate/room/internal/cards"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 func TestRoomLowersItsSize(t *testing.T) {
@@ -45,6 +46,7 @@ func TestRoomLowersItsSize(t *testing.T) {
 }
 
 func TestRoomStaysOpenWhileItIsEmpty(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inCasino(t, 1, release{}, func(t *testing.T, w *casino) {
 		players, key := w.gamble(1)
 		ann := players[0]

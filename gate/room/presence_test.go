@@ -14,6 +14,7 @@ import (
 	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/gate/room/internal/cards"
 	"github.com/troupe-go/troupe/gate/room/internal/cards/bots"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // statusesOf returns the calls of Rules.Status for a seat.
@@ -50,6 +51,7 @@ func TestReloadKeepsSeatUntilGraceHasPassed(t *testing.T) {
 }
 
 func TestMatchContinuesAfterFault(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	race := troupe.Name("race", "first")
 	for name, c := range map[string]struct {
 		fault     func(w *world)
@@ -83,6 +85,7 @@ func TestMatchContinuesAfterFault(t *testing.T) {
 }
 
 func TestQuickRestartDoesNotPauseRoom(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inWorld(t, 4, func(t *testing.T, w *world) {
 		time.Sleep(2 * time.Second)
 		race := w.placedOn(3, func(i int64) troupe.Ref { return troupe.Name("race", fmt.Sprint(i)) })
@@ -192,6 +195,7 @@ func TestDatabaseOutageDoesNotCountAgainstGrace(t *testing.T) {
 }
 
 func TestRoomEndsIfNoPlayerReturnsAfterCrash(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inWorld(t, 1, func(t *testing.T, w *world) {
 		players := w.seat("race", "endless", 1, 2)
 		time.Sleep(2 * time.Second)
@@ -209,6 +213,7 @@ func TestRoomEndsIfNoPlayerReturnsAfterCrash(t *testing.T) {
 }
 
 func TestRoomRestsUntilItsTimeout(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inWorld(t, 1, func(t *testing.T, w *world) {
 		players := w.seat("table", "", 1, 2)
 		deadline := players[0].seesTable().Room.Deadline
@@ -236,6 +241,7 @@ func TestRoomRestsUntilItsTimeout(t *testing.T) {
 }
 
 func TestTimeoutWakesRestingRoom(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inWorld(t, 1, func(t *testing.T, w *world) {
 		require.NoError(t, w.open("table", "first", cards.Rapid, 1, 2))
 		time.Sleep(cards.RapidMoveTime / 2)

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/internal/clustertime"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -26,6 +27,7 @@ func (w *world) openAndAbandon(key string) {
 }
 
 func TestRowsOfDeletedRoomsArePurged(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inWorld(t, 1, func(t *testing.T, w *world) {
 		w.openAndAbandon("first")
 		require.Len(t, w.store.Tokens("race"), 1)
@@ -58,6 +60,7 @@ func TestClockJumpDeletesNoFinishedRoom(t *testing.T) {
 }
 
 func TestClockJumpForgetsNoKey(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inWorld(t, 1, func(t *testing.T, w *world) {
 		w.openAndAbandon("first")
 		w.jumpClock(25 * time.Hour)

@@ -12,6 +12,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/gate/room/internal/cards"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // settles pays n gold for each move.
@@ -232,6 +233,7 @@ func TestErasureDoesNotEscapeAHold(t *testing.T) {
 }
 
 func TestLoginFetchesResultsThatHaveFailed(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
 	inCasino(t, 1, release{}, func(t *testing.T, w *casino) {
 		ann := w.connect(1)
 		require.NoError(t, w.call(playerRef(1), "Set", 0, "error"))
