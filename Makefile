@@ -160,6 +160,7 @@ faults: export TROUPE_TEST_LONG := 1
 faults:
 	@$(IN_MEMORY); go run ./chaos -duration 1m -every 500ms -pairs 0 -rate 1500 -faults kill,stop-three-ttl,isolate,lose-quorum -seed 1 -json
 	@$(IN_MEMORY); go run ./chaos -duration 1m -faults all -seed 11 -json
+	@$(IN_MEMORY); go run ./chaos -letters -duration 345s -rate 300 -seed 1 -ttl 5s -pairs 0 -json
 	@go run ./chaos/mutants -fast
 	@$(TEST_LONG) -tags troupemodel -run TestLoad ./internal/tests/sim -first 101 -seeds 100
 	@$(IN_MEMORY); $(TEST_LONG) -run '^TestDrill$$' ./examples/bank ./examples/room ./examples/mmo/game ./jobs ./matchmaking -seeds $(SEEDS)
