@@ -21,7 +21,6 @@ import (
 	driver "go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
-	_ "github.com/troupe-go/troupe/internal/nocache"
 	"github.com/troupe-go/troupe/internal/proctest"
 	"github.com/troupe-go/troupe/orm/mongo"
 )
@@ -42,7 +41,7 @@ type deployment struct {
 func mongod(t *testing.T) string {
 	program := os.Getenv("TROUPE_TEST_MONGOD")
 	if program == "" {
-		t.Skip("set TROUPE_TEST_MONGOD to the program mongod, or run `make databases SERVERS=mongodb`")
+		t.Skip("set TROUPE_TEST_MONGOD to the program mongod, or run `.ci/databases mongodb`")
 	}
 	return program
 }
