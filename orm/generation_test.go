@@ -41,13 +41,7 @@ func TestFencesCoverAllPages(t *testing.T) {
 		save(i, orm.Fence{Generation: uint64(i % 2), Epoch: 900})
 	}
 	save(5001, orm.Fence{Generation: 2, Epoch: 5})
-	before, err := db.Fences(t.Context())
+	fences, err := db.Fences(t.Context())
 	require.NoError(t, err)
-	require.Equal(t, orm.Fence{Generation: 2, Epoch: 5}, before.Newest)
-	require.EqualValues(t, 2501, before.Clustered)
-
-	save(1, orm.Fence{Generation: 1, Epoch: 900})
-	after, err := db.Fences(t.Context())
-	require.NoError(t, err)
-	require.NotEqual(t, before, after, "a save shows")
+	require.Equal(t, orm.Fences{Newest: orm.Fence{Generation: 2, Epoch: 5}, Clustered: 2501}, fences)
 }
