@@ -49,12 +49,7 @@ func (c *cell) keepChanges() error {
 }
 
 func (c *cell) keepObserved(noHistoryHandler string) error {
-	err := findUnsaved(c)
-	for o := range c.observers {
-		if err == nil {
-			err = o.CheckTurn()
-		}
-	}
+	err := c.checkChanges()
 	if err != nil {
 		c.undoChanges()
 		c.logUndone(err)
@@ -64,6 +59,16 @@ func (c *cell) keepObserved(noHistoryHandler string) error {
 		o.KeepTurn(noHistoryHandler)
 	}
 	return nil
+}
+
+// checkChanges returns the reason why the changes of the running turn can never be saved.
+func (c *cell) checkChanges() error {
+	for o := range c.observers {
+		if err := o.CheckTurn(); err != nil {
+			return err
+		}
+	}
+	return findUnsaved(c)
 }
 
 func (c *cell) logUndone(err error) {

@@ -43,16 +43,26 @@ type gambleArgs struct{ Script string }
 
 type gambleMethod = troupe.Method[gambleArgs, struct{}]
 
-var gambleRun = &gambleMethod{
-	Name: "Run", Number: 1, Durable: true, Step: true, ArgNames: []string{"script"},
-	Invoke: func(ctx context.Context, self any, args *gambleArgs, _ *struct{}) error {
-		g := self.(*gambler)
-		w, _ := troupe.Service[*gamblers](g)
-		return w.scripts[args.Script](ctx, g)
-	},
+var (
+	gambleRun  = &gambleMethod{Name: "Run", Number: 1, Durable: true, ArgNames: []string{"script"}, Invoke: runGamble}
+	gambleStep = &gambleMethod{Name: "Step", Number: 2, Step: true, ArgNames: []string{"script"}, Invoke: runGamble}
+)
+
+func runGamble(ctx context.Context, self any, args *gambleArgs, _ *struct{}) error {
+	g, ok := self.(*gambler)
+	if !ok {
+		g = &self.(*reentrantGambler).gambler
+	}
+	w, _ := troupe.Service[*gamblers](g)
+	return w.scripts[args.Script](ctx, g)
 }
 
-func (*gambler) TroupeMethods() []troupe.AnyMethod { return []troupe.AnyMethod{gambleRun} }
+func (*gambler) TroupeMethods() []troupe.AnyMethod { return []troupe.AnyMethod{gambleRun, gambleStep} }
+
+// A reentrantGambler cannot have a step.
+type reentrantGambler struct{ gambler }
+
+func (*reentrantGambler) TroupeMethods() []troupe.AnyMethod { return []troupe.AnyMethod{gambleRun} }
 
 func (g *gambler) OnActivate(ctx context.Context) error { return g.doc.Load(ctx, g) }
 
@@ -87,7 +97,11 @@ type gamblers struct {
 
 const gamblerMaxBytes = 2000
 
-func withGamblers(t *testing.T, name string, test func(*testing.T, *gamblers), options ...troupe.Option) {
+func withGamblers(t *testing.T, name string, test func(*testing.T, *gamblers)) {
+	withKindOfGamblers(t, name, troupe.Virtual[gambler]("gambler"), test)
+}
+
+func withKindOfGamblers(t *testing.T, name string, kind troupe.Kind, test func(*testing.T, *gamblers)) {
 	t.Run(name, func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			w := &gamblers{t: t, store: ormtest.NewMemory(), queue: troupetest.NewQueue(t)}
@@ -101,7 +115,7 @@ func withGamblers(t *testing.T, name string, test func(*testing.T, *gamblers), o
 			troupe.Provide(w.node, w.db)
 			troupe.Provide(w.node, w)
 			w.queue.Join(w.node)
-			require.NoError(t, errors.Join(w.node.Register(troupe.Virtual[gambler]("gambler", options...)), w.node.Start(t.Context())))
+			require.NoError(t, errors.Join(w.node.Register(kind), w.node.Start(t.Context())))
 			test(t, w)
 		})
 	})
@@ -179,7 +193,7 @@ func TestSlipUndoesOnlyItsOwnTurn(t *testing.T) {
 		},
 		"step": func(w *gamblers, script gamble) error {
 			w.scripts["step"] = script
-			return troupe.Atomically(w.t.Context(), w.node, troupe.StepOf(troupe.HandleOf(w.node, gamblerRef), gambleRun, gambleArgs{"step"}))
+			return troupe.Atomically(w.t.Context(), w.node, troupe.StepOf(troupe.HandleOf(w.node, gamblerRef), gambleStep, gambleArgs{"step"}))
 		},
 		"timer": later(func(_ context.Context, g *gambler, fn func(context.Context)) error {
 			g.After(time.Millisecond, fn)
@@ -224,11 +238,12 @@ func TestSlipUndoesOnlyItsOwnTurn(t *testing.T) {
 
 func TestPanicIsUndoneWithEachDirective(t *testing.T) {
 	for name, directive := range map[string]troupe.Directive{"Resume": troupe.Resume, "Stop": troupe.Stop} {
-		withGamblers(t, name, func(t *testing.T, w *gamblers) {
+		kind := troupe.Virtual[gambler]("gambler", troupe.Supervise(troupe.Supervision{Directive: directive}))
+		withKindOfGamblers(t, name, kind, func(t *testing.T, w *gamblers) {
 			w.win(1)
 			require.ErrorIs(t, w.run(func(_ context.Context, g *gambler) error { panic(g.win(100)) }), troupe.ErrPanic)
 			w.requireWins(1, 1)
-		}, troupe.Supervise(troupe.Supervision{Directive: directive}))
+		})
 	}
 }
 
@@ -303,7 +318,7 @@ func TestFailedAttemptLeavesNoChange(t *testing.T) {
 			})
 			w.requireWins(2, 101)
 			require.Negative(t, failures)
-			require.Len(t, w.store.Documents("gambler_history"), 2)
+			require.Len(t, w.store.Documents("gambler_history"), 4, "two wins, each with an entry of the gambler and of the bookmaker")
 		})
 	}
 }
@@ -339,7 +354,7 @@ func TestPanicAroundACallBack(t *testing.T) {
 		"it wins":       {inner: func(_ context.Context, g *gambler) error { return g.win(10) }, outerPanics: true, wins: 2, gold: 11},
 		"it panics":     {inner: func(_ context.Context, g *gambler) error { panic(g.win(10)) }, wins: 2, gold: 101},
 	} {
-		withGamblers(t, name, func(t *testing.T, w *gamblers) {
+		withKindOfGamblers(t, name, troupe.Virtual[reentrantGambler]("gambler", troupe.Reentrant()), func(t *testing.T, w *gamblers) {
 			w.scripts["inner"] = c.inner
 			w.scripts["back"] = func(ctx context.Context, g *gambler) error {
 				_, err := troupe.Invoke(ctx, troupe.HandleOf(g, gamblerRef), gambleRun, gambleArgs{"inner"})
@@ -355,6 +370,6 @@ func TestPanicAroundACallBack(t *testing.T) {
 			})
 			require.ErrorIs(t, err, troupe.ErrPanic)
 			w.requireWins(c.wins, c.gold)
-		}, troupe.Reentrant())
+		})
 	}
 }
