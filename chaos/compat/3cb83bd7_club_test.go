@@ -122,7 +122,7 @@ func keyOf(name string) string {
 	return hex.EncodeToString(hash[:12])
 }
 
-// connect logs a player in, as the example's page does. The caller closes the session.
+// connect logs a player in with its secret. The caller closes the session.
 func (w club) connect(name string) *client.Client {
 	w.t.Helper()
 	session, err := client.Dial(w.ctx, client.Config{Login: func(ctx context.Context) (client.Ticket, error) {

@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	room "github.com/troupe-go/troupe/chaos/compat/3cb83bd7"
-	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
 
@@ -21,9 +20,6 @@ const crashedFolder = "crashed"
 
 // TestStored3cb83bd7 opens the clubs of package 3cb83bd7 twice, and continues them. It uses only the public API.
 func TestStored3cb83bd7(t *testing.T) {
-	if *write != "" {
-		storeClusterClubs(t, *write)
-	}
 	t.Parallel() // the subtests mostly wait for timers
 	var all sync.WaitGroup
 	for _, dir := range storedVersions(t, "3cb83bd7/testdata/v*") {
@@ -45,9 +41,6 @@ var standaloneDatabases = []database{databases[0], wholePostgres, databases[2]}
 
 // TestStored3cb83bd7Standalone does the same for standalone nodes, after a shutdown and after a crash.
 func TestStored3cb83bd7Standalone(t *testing.T) {
-	if *write != "" {
-		storeStandaloneClubs(t, *write)
-	}
 	t.Parallel()
 	var all sync.WaitGroup
 	for _, dir := range storedVersions(t, "3cb83bd7/testdata/standalone/v*") {
@@ -76,34 +69,14 @@ func TestStored3cb83bd7Standalone(t *testing.T) {
 	all.Wait()
 }
 
-func storedVersions(t *testing.T, pattern string) []string {
-	versions, err := filepath.Glob(pattern)
-	if err != nil || len(versions) == 0 {
-		t.Fatal("there is no stored world", err)
-	}
-	return versions
-}
-
-// isShared reports whether several processes can open the database. Only such a database has a lease and the queue's backup.
-func (d database) isShared() bool { return d.variable != "" }
-
 // isWhole reports whether the database belongs to one world, as wholePostgres does.
 func (d database) isWhole() bool { return d.open == nil }
-
-// clubTables returns the tables of a club, with some that have no document type.
-func clubTables(others ...string) []*orm.Type {
-	types := room.Types()
-	for _, table := range others {
-		types = append(types, orm.Document[room.Standing](table)) // only the name matters
-	}
-	return types
-}
 
 // restoreClubDatabase returns a site with the stored database and an empty directory.
 func restoreClubDatabase(t *testing.T, d database, dir string) site {
 	if !d.isWhole() {
 		s := site{database: d, dir: t.TempDir()}
-		s.address, s.tables = d.restore(t, dir, clubTables("troupe_cluster", "troupe_clock", "troupe_audit", "troupe_queue"))
+		s.address, s.tables = d.restore(t, dir)
 		return s
 	}
 	s := newStandaloneSite(t)

@@ -3,7 +3,6 @@
 package compat
 
 import (
-	"os"
 	"path/filepath"
 	"testing"
 
@@ -11,7 +10,7 @@ import (
 
 	poker "github.com/troupe-go/troupe/chaos/compat/3ea76194"
 	arena "github.com/troupe-go/troupe/chaos/compat/af935beb"
-	"github.com/troupe-go/troupe/internal/proctest"
+	"github.com/troupe-go/troupe/internal/dbcopy"
 	"github.com/troupe-go/troupe/server"
 )
 
@@ -20,11 +19,6 @@ const movedFile = "mygame.db"
 
 // TestStored3ea76194Moved opens worlds that copy-database has moved from an embedded file to each database.
 func TestStored3ea76194Moved(t *testing.T) {
-	program := filepath.Join(t.TempDir(), "poker.exe") // Windows requires the extension
-	require.NoError(t, proctest.Build(t.Context(), program, "./3ea76194/cmd/poker"))
-	if *write != "" {
-		storeMoved(t, *write, program)
-	}
 	eachPokerSite(t, "3ea76194/testdata/moved/v*", func(t *testing.T, target site) {
 		cfg := poker.Assembly()
 		cfg.DataDir, cfg.AdminHTTP = target.dir, "off"
@@ -36,27 +30,21 @@ func TestStored3ea76194Moved(t *testing.T) {
 
 		target.continuePoker(t, arena.Standalone)
 
-		run(t, target.dir, program, "cancel-copy", "-yes", "-data", ".")
-		embeddedSite(target.dir).continuePoker(t, arena.Standalone)
+		source := site{database: databases[0], dir: target.dir, address: filepath.Join(target.dir, movedFile)}
+		source.cancelCopy(t)
+		source.continuePoker(t, arena.Standalone)
 	})
 }
 
-func embeddedSite(dir string) site {
-	return site{database: databases[0], dir: dir, address: filepath.Join(dir, movedFile)}
-}
-
-// storeMoved runs only with -write. The source stores the name of its target, so the command gets relative paths.
-func storeMoved(t *testing.T, dir, program string) {
-	createFolder(t, dir)
-	for _, d := range databases {
-		source, address := embeddedSite(t.TempDir()), d.create(t, pokerTables())
-		source.writePoker(t, arena.Standalone)
-		target := map[string]string{"bolt": "new.db", "postgres": address, "mariadb": "mysql://" + address}[d.name]
-		run(t, source.dir, program, "copy-database", movedFile, target)
-		if !d.isShared() {
-			require.NoError(t, os.Rename(filepath.Join(source.dir, target), address))
-		}
-		pack(t, source.dir, filepath.Join(dir, d.name+".node.tar.gz"))
-		d.save(t, address, dir, pokerTables())
-	}
+// cancelCopy does the work of the command cancel-copy.
+func (s site) cancelCopy(t *testing.T) {
+	store, err := s.open(t.Context(), s.address, s.tables)
+	require.NoError(t, err)
+	source, err := dbcopy.Open(t.Context(), store, movedFile)
+	require.NoError(t, err)
+	defer func() { require.NoError(t, source.Close(t.Context())) }()
+	state, err := source.Copy()
+	require.NoError(t, err)
+	require.True(t, state.Verified, "the copy is complete")
+	require.NoError(t, source.Unlock(t.Context()))
 }

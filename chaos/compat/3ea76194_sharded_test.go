@@ -35,14 +35,6 @@ type shardedDump struct {
 func TestStored3ea76194Sharded(t *testing.T) {
 	cluster := mongotest.StartSharded(t, mongotest.Config{Shards: 2})
 	client := cluster.Client(cluster.Addr)
-	if *write != "" {
-		createFolder(t, *write)
-		s := shardedSite(t, cluster, "new")
-		s.writePoker(t, arena.Standalone)
-		text, err := bson.MarshalExtJSONIndent(dumpSharded(t, client.Database("new")), true, false, "", "\t")
-		require.NoError(t, err)
-		require.NoError(t, os.WriteFile(filepath.Join(*write, "mongodb.json"), append(text, '\n'), 0o644))
-	}
 	for _, dir := range storedVersions(t, "3ea76194/testdata/sharded/v*") {
 		name := filepath.Base(dir)
 		t.Run(name, func(t *testing.T) {
@@ -55,8 +47,8 @@ func TestStored3ea76194Sharded(t *testing.T) {
 			s.expectRows(t, stored.Rows)
 			s.continuePoker(t, arena.Standalone)
 
-			shardedSite(t, cluster, name+"empty").runPoker(t, arena.Standalone, false, func(pokerRun) {})
-			require.Equal(t, stored.ShardKey, dumpSharded(t, client.Database(name+"empty")).ShardKey, "the shard key of a new database")
+			shardedSite(t, cluster, name+"empty").runPoker(t, arena.Standalone, func(pokerRun) {})
+			require.Equal(t, stored.ShardKey, shardKeyOf(t, client.Database(name+"empty")), "the shard key of a new database")
 		})
 	}
 }
@@ -89,29 +81,6 @@ func (s site) expectRows(t *testing.T, rows []bson.Raw) {
 	}
 }
 
-func dumpSharded(t *testing.T, db *driver.Database) shardedDump {
-	ctx, rows := t.Context(), db.Collection(sharedCollection)
-	var sharding struct{ Key bson.D }
-	collections := db.Client().Database("config").Collection("collections")
-	require.NoError(t, collections.FindOne(ctx, bson.M{"_id": db.Name() + "." + sharedCollection}).Decode(&sharding))
-	dump := shardedDump{ShardKey: sharding.Key, Views: map[string]bson.D{}}
-
-	cursor, err := rows.Indexes().List(ctx)
-	require.NoError(t, err)
-	require.NoError(t, cursor.All(ctx, &dump.Indexes))
-	cursor, err = rows.Find(ctx, bson.M{})
-	require.NoError(t, err)
-	require.NoError(t, cursor.All(ctx, &dump.Rows))
-	views, err := db.ListCollectionSpecifications(ctx, bson.M{"type": "view"})
-	require.NoError(t, err)
-	for _, view := range views {
-		var options bson.D
-		require.NoError(t, bson.Unmarshal(view.Options, &options))
-		dump.Views[view.Name] = options
-	}
-	return dump
-}
-
 func (d shardedDump) restore(t *testing.T, db *driver.Database) {
 	ctx := t.Context()
 	shard := bson.D{{Key: "shardCollection", Value: db.Name() + "." + sharedCollection}, {Key: "key", Value: d.ShardKey}}
@@ -122,4 +91,11 @@ func (d shardedDump) restore(t *testing.T, db *driver.Database) {
 	}
 	_, err := db.Collection(sharedCollection).InsertMany(ctx, d.Rows)
 	require.NoError(t, err)
+}
+
+func shardKeyOf(t *testing.T, db *driver.Database) bson.D {
+	var sharding struct{ Key bson.D }
+	collections := db.Client().Database("config").Collection("collections")
+	require.NoError(t, collections.FindOne(t.Context(), bson.M{"_id": db.Name() + "." + sharedCollection}).Decode(&sharding))
+	return sharding.Key
 }

@@ -5,30 +5,18 @@ package compat
 import (
 	"fmt"
 	"path/filepath"
-	"slices"
 	"testing"
 
 	"github.com/troupe-go/troupe"
 	poker "github.com/troupe-go/troupe/chaos/compat/3ea76194"
 	arena "github.com/troupe-go/troupe/chaos/compat/af935beb"
 	"github.com/troupe-go/troupe/gate/room"
-	"github.com/troupe-go/troupe/internal/journal"
 	"github.com/troupe-go/troupe/leaderboard"
-	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
 
 // TestStored3ea76194 opens the worlds of package 3ea76194 twice, and continues them.
 func TestStored3ea76194(t *testing.T) {
-	if *write != "" {
-		createFolder(t, *write)
-		for _, d := range databases {
-			s := site{database: d, dir: t.TempDir(), address: d.create(t, pokerTables()), tables: prefix}
-			s.writePoker(t, arena.Voter)
-			pack(t, s.dir, filepath.Join(*write, d.name+".node.tar.gz"))
-			d.save(t, s.address, *write, pokerTables())
-		}
-	}
 	eachPokerSite(t, "3ea76194/testdata/v*", func(t *testing.T, s site) { s.continuePoker(t, arena.Voter) })
 }
 
@@ -40,22 +28,12 @@ func eachPokerSite(t *testing.T, pattern string, test func(*testing.T, site)) {
 			t.Run(filepath.Base(dir)+"/"+d.name, func(t *testing.T) {
 				t.Parallel()
 				s := site{database: d, dir: t.TempDir()}
-				s.address, s.tables = d.restore(t, dir, pokerTables())
+				s.address, s.tables = d.restore(t, dir)
 				unpack(t, filepath.Join(dir, d.name+".node.tar.gz"), s.dir)
 				test(t, s)
 			})
 		}
 	}
-}
-
-// pokerTables returns the tables of the program, with some that have no document type.
-func pokerTables() []*orm.Type {
-	cfg := poker.Assembly()
-	types := slices.Concat(cfg.Documents, cfg.Parts[0].Documents, cfg.Parts[1].Documents)
-	for _, table := range []string{"troupe_cluster", "troupe_clock", "gambler_history", journal.LinksTable} {
-		types = append(types, orm.Document[poker.Receipt](table)) // only the name matters
-	}
-	return types
 }
 
 // The players of the stored table, by their seats.
@@ -76,7 +54,7 @@ func pokerPlayer(seat room.Seat) troupe.Ref { return troupe.ID("gambler", 1<<52+
 func pokerTable() troupe.Ref { return troupe.Name("table", "ABCDEFGHIJKLMNOPQRSTUVWX27") }
 
 // runPoker calls visit with a started server, which has the node of a fair.
-func (s site) runPoker(t *testing.T, node fairNode, refusesResults bool, visit func(pokerRun)) {
+func (s site) runPoker(t *testing.T, node fairNode, visit func(pokerRun)) {
 	t.Helper()
 	w := pokerRun{running{harness: newHarness(t)}}
 	store, err := s.open(w.ctx, s.address, s.tables)
@@ -87,36 +65,13 @@ func (s site) runPoker(t *testing.T, node fairNode, refusesResults bool, visit f
 	w.Server, err = server.New(w.ctx, cfg)
 	w.check(err)
 	defer w.close()
-	if refusesResults {
-		troupe.Provide(w.Node(), poker.Refusal{})
-	}
 	w.check(w.Start(w.ctx))
 	visit(w)
 }
 
-func (s site) writePoker(t *testing.T, node fairNode) {
-	s.runPoker(t, node, false, pokerRun.writeHold)
-	s.runPoker(t, node, true, pokerRun.writeSettlements)
-}
-
 func (s site) continuePoker(t *testing.T, node fairNode) {
-	s.runPoker(t, node, false, pokerRun.resume)
-	s.runPoker(t, node, false, pokerRun.reopen)
-}
-
-func (w pokerRun) writeHold() {
-	w.check(room.Open(w.ctx, w.Node(), pokerTable(), "", pokerPlayer(winner), pokerPlayer(leaver)))
-	w.check(w.table().Pay(w.ctx, winner, 10))
-	w.expectReceipts(winner, settled(10)...)
-	w.check(poker.GamblerAt(w.Node(), pokerPlayer(leaver)).Leave(w.ctx))
-	w.await("the leaver's free seat", func() bool { return !w.player(leaver).At.Playing })
-	_, err := poker.Winnings.Submit(w.ctx, w.Node(), leaderboard.Score{Player: pokerPlayer(winner), ID: "first", Value: 10})
-	w.check(err)
-}
-
-func (w pokerRun) writeSettlements() {
-	w.check(w.table().Pay(w.ctx, winner, 20))
-	w.check(w.table().Pay(w.ctx, winner, 30))
+	s.runPoker(t, node, pokerRun.resume)
+	s.runPoker(t, node, pokerRun.reopen)
 }
 
 func (w pokerRun) resume() {
@@ -143,7 +98,7 @@ func (w pokerRun) reopen() {
 func (w pokerRun) table() poker.TableRef { return poker.TableAt(w.Node(), pokerTable()) }
 
 func (w pokerRun) player(seat room.Seat) poker.GamblerData {
-	return readStored[poker.GamblerData](fair{running: w.running}, pokerPlayer(seat))
+	return readStored[poker.GamblerData](w.running, pokerPlayer(seat))
 }
 
 func settled(prizes ...int64) (receipts []poker.Receipt) {

@@ -47,23 +47,14 @@ var (
 //   - The queue has four partitions, all with residents. Each resident has processed one message before the
 //     raise and one after it. A third is in the partition, and a fourth only in the postmaster's outbox.
 func TestStored47e34258(t *testing.T) {
-	// Only the names of the last two types matter: they are the tables of history.
-	types := append(game.Types(), orm.Document[game.Card]("profile_history"), orm.Document[game.Card]("history_links"))
-	if *write != "" {
-		storeRealm(t, *write, types)
-	}
-	versions, err := filepath.Glob("47e34258/testdata/v*")
-	if err != nil || len(versions) == 0 {
-		t.Fatal("there is no stored world", err)
-	}
 	var all sync.WaitGroup // the subtests mostly wait for timers
-	for _, dir := range versions {
+	for _, dir := range storedVersions(t, "47e34258/testdata/v*") {
 		for _, d := range databases {
 			all.Go(func() {
 				t.Run(filepath.Base(dir)+"/"+d.name, func(t *testing.T) {
 					s := site{database: d, dir: t.TempDir()}
 					unpack(t, filepath.Join(dir, d.name+".node.tar.gz"), s.dir)
-					s.address, s.tables = d.restore(t, dir, types)
+					s.address, s.tables = d.restore(t, dir)
 					resumeRealm(t, s)
 					reopenRealm(t, s)
 				})
@@ -74,7 +65,7 @@ func TestStored47e34258(t *testing.T) {
 }
 
 func resumeRealm(t *testing.T, s site) {
-	w := s.serveRealm(t, jobs.Config{}, nil)
+	w := s.serveRealm(t)
 	defer w.close()
 
 	// The postmaster is not called before its mail arrives: the queue must activate it.
@@ -93,7 +84,7 @@ func resumeRealm(t *testing.T, s site) {
 }
 
 func reopenRealm(t *testing.T, s site) {
-	w := s.serveRealm(t, jobs.Config{}, nil)
+	w := s.serveRealm(t)
 	defer w.close()
 
 	w.mailAll("after the restart")
@@ -110,18 +101,15 @@ type realm struct {
 	dir string
 }
 
-func (s site) serveRealm(t *testing.T, pace jobs.Config, accept game.Policy) realm {
+func (s site) serveRealm(t *testing.T) realm {
 	t.Helper()
 	w := realm{running{harness: newHarness(t)}, s.dir}
 	store, err := s.open(w.ctx, s.address, s.tables)
 	w.check(err)
-	cfg := game.Assembly(game.Config{Dir: s.dir, Store: store, QueuePort: w.freePort(), Logger: w.logger(), Jobs: pace})
+	cfg := game.Assembly(game.Config{Dir: s.dir, Store: store, QueuePort: w.freePort(), Logger: w.logger()})
 	cfg.Node.Late = -1 // on a busy machine, expectNoLogin would get "the server is full" instead of the stored reason
 	w.Server, err = server.New(w.ctx, cfg)
 	w.check(err)
-	if accept != nil {
-		troupe.Provide(w.Node(), accept)
-	}
 	w.check(w.Start(w.ctx))
 	return w
 }

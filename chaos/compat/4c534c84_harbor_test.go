@@ -74,7 +74,7 @@ func (w harborRun) register(name string) account.Login {
 func (w harborRun) expectNewestAccounts(want ...string) {
 	w.t.Helper()
 	var list struct{ Accounts []account.Account }
-	town{w.running}.request("accounts/newest", nil, &list)
+	w.request("accounts/newest", nil, &list)
 	var names []string
 	for _, a := range list.Accounts {
 		names = append(names, a.Name)

@@ -5,7 +5,6 @@ package compat
 import (
 	"errors"
 	"path/filepath"
-	"slices"
 	"sync"
 	"testing"
 
@@ -13,7 +12,6 @@ import (
 	harbor "github.com/troupe-go/troupe/chaos/compat/4c534c84"
 	"github.com/troupe-go/troupe/internal/proctest"
 	"github.com/troupe-go/troupe/mq"
-	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/transport/memory"
 )
@@ -50,7 +48,7 @@ func TestStored4c534c84(t *testing.T) {
 		test := func(name string, hasFiles bool) {
 			t.Run(name, func(t *testing.T) {
 				s := site{database: world.database, dir: t.TempDir()}
-				s.address, s.tables = s.restore(t, dir, harborTables(t))
+				s.address, s.tables = s.restore(t, dir)
 				if hasFiles {
 					unpack(t, filepath.Join(dir, s.name+".node.tar.gz"), s.dir)
 				}
@@ -65,22 +63,6 @@ func TestStored4c534c84(t *testing.T) {
 		}
 	}
 	all.Wait()
-}
-
-// harborTables returns the tables of a harbor, with some that have no document type.
-func harborTables(t *testing.T) []*orm.Type {
-	cfg, err := harbor.Assembly(mq.Config{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	types := cfg.Documents
-	for _, p := range cfg.Parts {
-		types = slices.Concat(types, p.Documents)
-	}
-	for _, table := range []string{"troupe_cluster", "troupe_clock", "troupe_account_search", "troupe_queue", "troupe_purge", "troupe_audit"} {
-		types = append(types, orm.Document[harbor.Payment](table)) // only the name matters
-	}
-	return types
 }
 
 // harborBuild has the settings of one run.
@@ -143,13 +125,11 @@ func (w harborRun) onAllServers(do func(running) error) error {
 	return errors.Join(errs...)
 }
 
-func (w running) stop() error { return w.Stop(w.ctx) }
-
 func (w harborRun) queue() *mq.Queue { return shared[*mq.Queue](w.running) }
 
 func (w harborRun) player(id int64) harbor.PlayerRef { return harbor.PlayerOf(w.Node(), id) }
 
 // document activates no actor.
 func (w harborRun) document(id int64) harbor.PlayerData {
-	return readStored[harbor.PlayerData](fair{running: w.running}, troupe.ID("player", id))
+	return readStored[harbor.PlayerData](w.running, troupe.ID("player", id))
 }

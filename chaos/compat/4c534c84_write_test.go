@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -17,7 +16,6 @@ import (
 	"github.com/troupe-go/troupe"
 	harbor "github.com/troupe-go/troupe/chaos/compat/4c534c84"
 	"github.com/troupe-go/troupe/gate/room"
-	"github.com/troupe-go/troupe/internal/proctest"
 	"github.com/troupe-go/troupe/mq"
 	"github.com/troupe-go/troupe/rollout"
 )
@@ -33,32 +31,20 @@ func TestWrite4c534c84(t *testing.T) {
 	if *write == "" {
 		t.Skip("-write is not set")
 	}
-	createFolder(t, *write)
-	var all sync.WaitGroup
-	for _, world := range harborWorlds {
-		all.Go(func() { t.Run(world.String(), world.store) })
-	}
-	all.Wait()
-}
-
-func (world harborWorld) store(t *testing.T) {
-	s := site{database: world.database, dir: t.TempDir(), tables: prefix}
-	switch s.name {
-	case "bolt":
-		s.address = filepath.Join(t.TempDir(), "world.db")
-	case "postgres":
-		s.address = proctest.Postgres(t, "")
-	case "mariadb":
-		s.address = strings.TrimPrefix(proctest.MySQL(t), "mysql://")
-	}
-	s.writeHarbor(t, world.voters)
-
-	dir := filepath.Join(*write, world.folder())
-	if err := os.MkdirAll(dir, 0o755); err != nil {
+	if err := os.Mkdir(*write, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	pack(t, s.dir, filepath.Join(dir, s.name+".node.tar.gz"))
-	s.save(t, s.address, dir, nil)
+	var all sync.WaitGroup
+	for _, world := range harborWorlds {
+		all.Go(func() {
+			t.Run(world.String(), func(t *testing.T) {
+				s := world.create(t)
+				s.writeHarbor(t, world.voters)
+				s.save(t, filepath.Join(*write, world.folder()))
+			})
+		})
+	}
+	all.Wait()
 }
 
 func (s site) writeHarbor(t *testing.T, voters int) {

@@ -6,7 +6,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -21,12 +20,11 @@ import (
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/mq"
 	"github.com/troupe-go/troupe/orm"
-	"github.com/troupe-go/troupe/rollout"
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/table"
 )
 
-// tokenFile, in the node's directory, holds a login token for ann that the release has signed.
+// tokenFile, in the node's directory, holds a login token for ann that the commit has signed.
 const tokenFile = "token"
 
 // TestStored595afab opens the worlds of package 595afab twice, and continues them. In each world:
@@ -37,26 +35,15 @@ const tokenFile = "token"
 //   - A sword costs 10 in the built-in table. Applied versions made that 20 and 30, and 40 for ann.
 //   - The gateway has stored the cluster's token key.
 func TestStored595afab(t *testing.T) {
-	types, err := game.Types()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if *write != "" {
-		storeServer(t, *write, types)
-	}
-	versions, err := filepath.Glob("595afab/testdata/v*")
-	if err != nil || len(versions) == 0 {
-		t.Fatal("there is no stored world", err)
-	}
 	var all sync.WaitGroup // the subtests mostly wait for timers
-	for _, dir := range versions {
+	for _, dir := range storedVersions(t, "595afab/testdata/v*") {
 		for _, d := range databases {
 			for variant, r := range d.variants() {
 				all.Go(func() {
 					t.Run(filepath.Base(dir)+"/"+d.name+variant, func(t *testing.T) {
 						s := site{database: d, dir: t.TempDir()}
 						unpack(t, filepath.Join(dir, d.name+".node.tar.gz"), s.dir)
-						s.address, s.tables = d.restore(t, dir, types)
+						s.address, s.tables = d.restore(t, dir)
 						resumeServer(t, s, r)
 						reopenServer(t, s)
 					})
@@ -68,7 +55,7 @@ func TestStored595afab(t *testing.T) {
 }
 
 func resumeServer(t *testing.T, s site, r *raise) {
-	w := s.assembleServer(t, nil)
+	w := s.assembleServer(t)
 	defer w.close()
 	if r != nil {
 		r.install(w.Node(), shared[*mq.Queue](w))
@@ -96,8 +83,9 @@ func resumeServer(t *testing.T, s site, r *raise) {
 }
 
 func reopenServer(t *testing.T, s site) {
-	w := s.serve(t, nil)
+	w := s.assembleServer(t)
 	defer w.close()
+	w.check(w.Start(w.ctx))
 
 	ann := w.login(s)
 	defer ann.Close()
@@ -109,92 +97,16 @@ func reopenServer(t *testing.T, s site) {
 	w.expectPrices(20, 20)
 }
 
-// storeServer creates a world in each database and packs it into dir. It runs only with -write.
-func storeServer(t *testing.T, dir string, types []*orm.Type) {
-	createFolder(t, dir)
-	for _, d := range databases {
-		s := site{database: d, dir: t.TempDir(), address: d.create(t, types), tables: prefix}
-		writeServer(t, s)
-		writeOutbox(t, s)
-		pack(t, s.dir, filepath.Join(dir, d.name+".node.tar.gz"))
-		d.save(t, s.address, dir, types)
-	}
-}
-
-func refuseBacklog(text string) error {
-	if text != "processed" {
-		return errors.New("not now")
-	}
-	return nil
-}
-
-func writeServer(t *testing.T, s site) {
-	w := s.serve(t, refuseBacklog)
-	defer w.close()
-	ann := w.player("ann")
-	w.check(troupe.Atomically(w.ctx, w.Node(), ann.StepAdd(1000), ann.StepRecord(0, "gone", "processed")))
-	w.expectMail("gone", "processed")
-	w.check(w.player("gone").Erase(w.ctx))
-	w.check(ann.Pay(w.ctx, 1, "bob", 100, "processed"))
-	w.expectMail("bob", "processed")
-	w.check(ann.Pay(w.ctx, 2, "bob", 100, "in stream"))
-	w.await("a failed delivery", func() bool { return shared[*mq.Queue](w).Status(w.ctx).InTrouble == 1 })
-
-	for price, scope := range []rollout.Option{rollout.AtOnce(), rollout.AtOnce(), rollout.Only(ann.Ref())} {
-		csv := fmt.Sprintf("ID,Name,Price,Cooldown\n1,sword,%d,2s\n2,盾牌,25,1m\n", 20+10*price)
-		plan, err := shared[*table.Set[game.Tables]](w).Plan(w.ctx, map[string][]byte{"Items.csv": []byte(csv)})
-		w.check(err)
-		w.check(plan.Apply(w.ctx, "new price", scope))
-	}
-	token := shared[*gate.Keys](w).Sign(gate.Claims{Purpose: gate.PurposeLogin, Player: ann.Ref(), Expires: time.Date(2200, 1, 1, 0, 0, 0, 0, time.UTC)})
-	w.check(os.WriteFile(filepath.Join(s.dir, tokenFile), []byte(token), 0o600))
-}
-
-// writeOutbox commits a payment while the queue cannot be reached.
-func writeOutbox(t *testing.T, s site) {
-	w := s.serve(t, refuseBacklog)
-	defer w.close()
-	w.check(shared[*mq.Queue](w).Stop(w.ctx))
-	w.check(w.player("ann").Pay(w.ctx, 3, "bob", 100, "in outbox"))
-	box, _, err := w.DB().StoredOutbox(w.ctx, w.player("ann").Ref())
-	w.check(err)
-	w.equal("number of messages in the outbox", len(box.Out), 1)
-}
-
-// running is one run of the program of 595afab.
-type running struct {
-	*server.Server
-	*harness
-}
-
-func (s site) serve(t *testing.T, accept game.Policy) running {
-	t.Helper()
-	w := s.assembleServer(t, accept)
-	w.check(w.Start(w.ctx))
-	return w
-}
-
-func (s site) assembleServer(t *testing.T, accept game.Policy) running {
+func (s site) assembleServer(t *testing.T) running {
 	t.Helper()
 	w := running{harness: newHarness(t)}
 	store, err := s.open(w.ctx, s.address, s.tables)
 	w.check(err)
-	cfg, err := game.Assembly(game.Config{Dir: s.dir, Store: store, QueuePort: w.freePort(), Logger: w.logger(), Accept: accept})
+	cfg, err := game.Assembly(game.Config{Dir: s.dir, Store: store, QueuePort: w.freePort(), Logger: w.logger()})
 	w.check(err)
 	w.Server, err = server.New(w.ctx, cfg)
 	w.check(err)
 	return w
-}
-
-func (w running) close() { w.finish(w.Stop(w.ctx)) }
-
-func shared[T any](w running) T {
-	w.t.Helper()
-	v, ok := server.Shared[T](w.Server)
-	if !ok {
-		w.t.Fatalf("no part shares a %T", v)
-	}
-	return v
 }
 
 func (w running) player(name string) game.PlayerRef { return game.PlayerNamed(w.Node(), name) }

@@ -8,8 +8,6 @@ import (
 	"path/filepath"
 	"testing"
 
-	_ "github.com/jackc/pgx/v5/stdlib" // for proctest.Postgres
-
 	game "github.com/troupe-go/troupe/chaos/compat/977a3622"
 	"github.com/troupe-go/troupe/internal/proctest"
 	"github.com/troupe-go/troupe/server"
@@ -18,8 +16,7 @@ import (
 // wholePostgres is a database that belongs to one world, so its tables have their default names.
 var wholePostgres = database{
 	name: "postgres", variable: "TROUPE_TEST_POSTGRES",
-	dump: []string{"pg_dump", "--inserts", "--no-owner", "--dbname"},
-	run:  runOnPostgres,
+	run: runOnPostgres,
 }
 
 // TestStored977a3622Standalone opens the town of a standalone node twice, and continues it. The world
@@ -27,18 +24,11 @@ var wholePostgres = database{
 //
 // The test uses only the public API, so it remains valid when a storage format changes.
 func TestStored977a3622Standalone(t *testing.T) {
-	if *write != "" {
-		storeStandaloneTown(t, *write)
-	}
-	versions, err := filepath.Glob("977a3622/testdata/standalone/v*")
-	if err != nil || len(versions) == 0 {
-		t.Fatal("there is no stored world", err)
-	}
-	for _, dir := range versions {
+	for _, dir := range storedVersions(t, "977a3622/testdata/standalone/v*") {
 		t.Run(filepath.Base(dir), func(t *testing.T) {
 			s := restoreStandalone(t, dir)
 			for _, visit := range []func(town){town.resume, town.reopen} {
-				runTown(t, s.standalone, game.Config{}, visit)
+				runTown(t, s.standalone, visit)
 			}
 		})
 	}
@@ -63,8 +53,8 @@ func restoreStandalone(t *testing.T, dir string) site {
 }
 
 // standalone is the townNode of a standalone node. All flags but three have their defaults.
-func (s site) standalone(h *harness, cfg game.Config) server.Config {
-	c := game.Standalone(cfg)
+func (s site) standalone(h *harness) server.Config {
+	c := game.Standalone(h.logger())
 	flags := flag.NewFlagSet(c.Name, flag.ContinueOnError)
 	c.RegisterFlags(flags)
 	h.check(flags.Parse([]string{"-db", s.address, "-data", s.dir, "-http", "127.0.0.1:0"}))

@@ -13,11 +13,10 @@ import (
 	game "github.com/troupe-go/troupe/chaos/compat/977a3622"
 	"github.com/troupe-go/troupe/internal/clustertime"
 	"github.com/troupe-go/troupe/internal/identity"
-	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
 
-// clusterIDFile, in the node's directory, holds the cluster's ID as the release has read it from the database.
+// clusterIDFile, in the node's directory, holds the cluster's ID as that commit has read it from the database.
 const clusterIDFile = "cluster-id"
 
 // storedReference is the reference time in the clock's row. A node that ignores the row has its own time instead.
@@ -26,25 +25,14 @@ var storedReference = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 // TestStored977a3622 opens the clusters' worlds of package 977a3622 twice, and continues them. Each world is
 // a town, and also has a cluster ID and the reference time storedReference.
 func TestStored977a3622(t *testing.T) {
-	types := game.Types()
-	for _, table := range []string{"profile_history", "history_links", "troupe_cluster", "troupe_clock", "troupe_audit", "troupe_account_search"} {
-		types = append(types, orm.Document[game.Summary](table)) // only the name matters
-	}
-	if *write != "" {
-		storeClusterTowns(t, *write, types)
-	}
-	versions, err := filepath.Glob("977a3622/testdata/v*")
-	if err != nil || len(versions) == 0 {
-		t.Fatal("there is no stored world", err)
-	}
 	var all sync.WaitGroup // the subtests mostly wait for timers
-	for _, dir := range versions {
+	for _, dir := range storedVersions(t, "977a3622/testdata/v*") {
 		for _, d := range databases {
 			all.Go(func() {
 				t.Run(filepath.Base(dir)+"/"+d.name, func(t *testing.T) {
 					s := site{database: d, dir: t.TempDir()}
 					unpack(t, filepath.Join(dir, d.name+".node.tar.gz"), s.dir)
-					s.address, s.tables = d.restore(t, dir, types)
+					s.address, s.tables = d.restore(t, dir)
 					if d.variable != "" { // a standalone node does not check the owner of a file
 						s.expectStandaloneRefusal(t)
 					}
@@ -58,7 +46,7 @@ func TestStored977a3622(t *testing.T) {
 }
 
 func resumeClusterTown(t *testing.T, s site) {
-	w := newTown(t, s.voter, game.Config{})
+	w := newTown(t, s.voter)
 	defer w.close()
 	w.resume()
 	w.equal("the cluster's ID", w.clusterID(), s.storedClusterID(w.harness))
@@ -67,7 +55,7 @@ func resumeClusterTown(t *testing.T, s site) {
 }
 
 func reopenClusterTown(t *testing.T, s site) {
-	w := newTown(t, s.voter, game.Config{})
+	w := newTown(t, s.voter)
 	defer w.close()
 	w.reopen()
 	w.equal("the cluster's ID", w.clusterID(), s.storedClusterID(w.harness))
@@ -75,10 +63,10 @@ func reopenClusterTown(t *testing.T, s site) {
 }
 
 // voter is the townNode of a cluster.
-func (s site) voter(h *harness, cfg game.Config) server.Config {
+func (s site) voter(h *harness) server.Config {
 	store, err := s.open(h.ctx, s.address, s.tables)
 	h.check(err)
-	return game.Voter(cfg, s.dir, store, h.freePort())
+	return game.Voter(h.logger(), s.dir, store, h.freePort())
 }
 
 func (w town) expectReference(want time.Time) {
@@ -108,7 +96,7 @@ func (s site) expectStandaloneRefusal(t *testing.T) {
 	defer h.finish(nil)
 	store, err := s.open(h.ctx, s.address, s.tables)
 	h.check(err)
-	cfg := game.Standalone(game.Config{Logger: h.logger()})
+	cfg := game.Standalone(h.logger())
 	cfg.HTTP, cfg.DataDir, cfg.Store = "127.0.0.1:0", t.TempDir(), store
 	node, err := server.New(h.ctx, cfg)
 	if err == nil {

@@ -3,12 +3,8 @@
 package compat
 
 import (
-	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -65,22 +61,21 @@ var (
 type town struct{ running }
 
 // A townNode returns the server of a town, with its database and its directory.
-type townNode func(*harness, game.Config) server.Config
+type townNode func(*harness) server.Config
 
 // newTown returns a server that is not started.
-func newTown(t *testing.T, node townNode, cfg game.Config) town {
+func newTown(t *testing.T, node townNode) town {
 	t.Helper()
 	w := town{running{harness: newHarness(t)}}
-	cfg.Logger = w.logger()
 	var err error
-	w.Server, err = server.New(w.ctx, node(w.harness, cfg))
+	w.Server, err = server.New(w.ctx, node(w.harness))
 	w.check(err)
 	return w
 }
 
-func runTown(t *testing.T, node townNode, cfg game.Config, visit func(town)) {
+func runTown(t *testing.T, node townNode, visit func(town)) {
 	t.Helper()
-	w := newTown(t, node, cfg)
+	w := newTown(t, node)
 	defer w.close()
 	visit(w)
 }
@@ -259,31 +254,3 @@ func (w town) expectGrants(reasons ...string) {
 
 // devUser is the operator of a development server.
 const devUser = "local"
-
-func (w town) request(path string, body, reply any) {
-	w.t.Helper()
-	status, text := w.send(path, body)
-	if status != http.StatusOK {
-		w.t.Fatalf("%s: status %d: %s", path, status, text)
-	}
-	w.check(json.Unmarshal(text, reply))
-}
-
-// send sends a request to the admin server: a POST with body as JSON, or a GET if body is nil.
-func (w town) send(path string, body any) (status int, text []byte) {
-	w.t.Helper()
-	method, data := http.MethodGet, []byte(nil)
-	if body != nil {
-		encoded, err := json.Marshal(body)
-		w.check(err)
-		method, data = http.MethodPost, encoded
-	}
-	request, err := http.NewRequestWithContext(w.ctx, method, w.AdminURL()+"/admin/"+path, bytes.NewReader(data))
-	w.check(err)
-	request.Header.Set("Content-Type", "application/json")
-	response, err := http.DefaultClient.Do(request)
-	w.check(err)
-	text, err = io.ReadAll(response.Body)
-	w.check(errors.Join(err, response.Body.Close()))
-	return response.StatusCode, text
-}

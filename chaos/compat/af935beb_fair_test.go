@@ -144,24 +144,16 @@ func (w fair) connect(name string) visitor {
 
 func (w fair) refOf(name string) troupe.Ref { return troupe.ID("player", w.Guests[name].ID) }
 
-// readStored returns a document from the database, or its zero value. It activates no actor.
-func readStored[T any](w fair, ref troupe.Ref) (data T) {
-	w.t.Helper()
-	_, err := w.DB().Read(w.ctx, ref, &data)
-	w.check(err)
-	return data
-}
-
 func (w fair) profile(name string) arena.PlayerData {
-	return readStored[arena.PlayerData](w, w.refOf(name))
+	return readStored[arena.PlayerData](w.running, w.refOf(name))
 }
 
 func (w fair) goldOf(id int64) int64 {
-	return readStored[arena.PlayerData](w, troupe.ID("player", id)).Gold
+	return readStored[arena.PlayerData](w.running, troupe.ID("player", id)).Gold
 }
 
 func (w fair) arenaState(key string) arena.ArenaData {
-	return readStored[arena.ArenaData](w, troupe.Name("arena", key))
+	return readStored[arena.ArenaData](w.running, troupe.Name("arena", key))
 }
 
 // decodeRow decodes the first row of one of the library's tables whose key has a prefix, if there is one.

@@ -26,10 +26,6 @@ func TestStoredAf935bebStandalone(t *testing.T) {
 type fairNode func(dir string, store orm.Store) server.Config
 
 func testFairs(t *testing.T, pattern string, node fairNode) {
-	if *write != "" {
-		storeFairs(t, *write, node)
-		t.Skip("the new rooms and rewards are due in two minutes; run the test again then, without -write")
-	}
 	t.Parallel() // the subtests mostly wait for timers
 	var all sync.WaitGroup
 	for _, dir := range storedVersions(t, pattern) {
@@ -37,7 +33,7 @@ func testFairs(t *testing.T, pattern string, node fairNode) {
 			all.Go(func() {
 				t.Run(filepath.Base(dir)+"/"+d.name, func(t *testing.T) {
 					s := site{database: d, dir: t.TempDir()}
-					s.address, s.tables = d.restore(t, dir, fairTables("troupe_audit"))
+					s.address, s.tables = d.restore(t, dir)
 					unpack(t, filepath.Join(dir, d.name+".node.tar.gz"), s.dir)
 					notes := readFairNotes(t, filepath.Join(dir, d.name+".json"))
 					s.runFair(t, node, notes, fair.resume)
@@ -47,15 +43,6 @@ func testFairs(t *testing.T, pattern string, node fairNode) {
 		}
 	}
 	all.Wait()
-}
-
-// fairTables returns the tables of a fair, with some that have no document type.
-func fairTables(others ...string) []*orm.Type {
-	types := arena.Types()
-	for _, table := range append(others, "troupe_cluster", "troupe_clock", "troupe_account_search", "troupe_purge") {
-		types = append(types, orm.Document[arena.Standing](table)) // only the name matters
-	}
-	return types
 }
 
 func readFairNotes(t *testing.T, file string) (notes *fairNotes) {

@@ -66,23 +66,16 @@ var (
 //
 // Nothing in the world expires before the year 2095.
 func TestStoredB20e2b3(t *testing.T) {
-	if *write != "" {
-		storeGame(t, *write)
-	}
-	versions, err := filepath.Glob("b20e2b3/testdata/v*")
-	if err != nil || len(versions) == 0 {
-		t.Fatal("there is no stored world", err)
-	}
 	// The subtests mostly wait for timers, so they run concurrently regardless of -parallel.
 	var all sync.WaitGroup
-	for _, dir := range versions {
+	for _, dir := range storedVersions(t, "b20e2b3/testdata/v*") {
 		for _, d := range databases {
 			for variant, r := range d.variants() {
 				all.Go(func() {
 					t.Run(filepath.Base(dir)+"/"+d.name+variant, func(t *testing.T) {
 						s := site{database: d, dir: t.TempDir()}
 						unpack(t, filepath.Join(dir, d.name+".node.tar.gz"), s.dir)
-						s.address, s.tables = d.restore(t, dir, game.Types())
+						s.address, s.tables = d.restore(t, dir)
 						gifts := resume(t, s, r)
 						reopen(t, s, gifts)
 					})
@@ -95,7 +88,7 @@ func TestStoredB20e2b3(t *testing.T) {
 
 // resume opens the stored world. It returns the gifts that the players have afterwards.
 func resume(t *testing.T, s site, r *raise) inboxes {
-	w := s.assemble(t, 0)
+	w := s.assemble(t)
 	defer w.close()
 	if r != nil {
 		r.install(w.Node, w.Queue)
@@ -145,7 +138,7 @@ func resume(t *testing.T, s site, r *raise) inboxes {
 
 // reopen opens the world that resume left.
 func reopen(t *testing.T, s site, gifts inboxes) {
-	w := s.assemble(t, 0)
+	w := s.assemble(t)
 	defer w.close()
 	w.start()
 
@@ -306,14 +299,14 @@ type world struct {
 	*harness
 }
 
-// assemble returns a world that is not started yet. For tries, see mq.Config.
-func (s site) assemble(t *testing.T, tries int) *world {
+// assemble returns a world that is not started yet.
+func (s site) assemble(t *testing.T) *world {
 	t.Helper()
 	w := &world{harness: newHarness(t)}
 	store, err := s.open(w.ctx, s.address, s.tables)
 	w.check(err)
 	w.World, err = game.New(w.ctx, game.Config{
-		Dir: s.dir, Store: store, QueuePort: w.freePort(), Tries: tries, Logger: w.logger(),
+		Dir: s.dir, Store: store, QueuePort: w.freePort(), Logger: w.logger(),
 	})
 	w.check(err)
 	return w
@@ -341,12 +334,6 @@ func (w *world) show(player int64) game.Summary {
 func (w *world) give(from, to int64, text string) {
 	w.t.Helper()
 	w.check(w.player(from).Give(w.ctx, to, gift(from, text)))
-}
-
-func (w *world) buy(player int64, item string) {
-	w.t.Helper()
-	_, err := w.player(player).Buy(w.ctx, item)
-	w.check(err)
 }
 
 func (w *world) deadLetters() []mq.DeadLetter {

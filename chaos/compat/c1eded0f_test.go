@@ -10,7 +10,6 @@ import (
 	"slices"
 	"sync"
 	"testing"
-	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -21,7 +20,6 @@ import (
 	"github.com/troupe-go/troupe/internal/protomsg/testpb/opaquepb"
 	"github.com/troupe-go/troupe/internal/protomsg/testpb/openpb"
 	"github.com/troupe-go/troupe/mq"
-	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
 
@@ -30,15 +28,10 @@ func TestStoredC1eded0f(t *testing.T) { testCasinos(t, "c1eded0f/testdata/v*", a
 
 // TestStoredC1eded0fStandalone does the same for standalone nodes.
 func TestStoredC1eded0fStandalone(t *testing.T) {
-	testCasinos(t, "c1eded0f/testdata/standalone/v*", arena.Standalone, "troupe_queue")
+	testCasinos(t, "c1eded0f/testdata/standalone/v*", arena.Standalone)
 }
 
-// testCasinos takes the names of the tables that only this sort of node creates.
-func testCasinos(t *testing.T, pattern string, node fairNode, tables ...string) {
-	types := casinoTables(tables)
-	if *write != "" {
-		storeCasinos(t, *write, node, types)
-	}
+func testCasinos(t *testing.T, pattern string, node fairNode) {
 	t.Parallel() // the subtests mostly wait for timers
 	var all sync.WaitGroup
 	for _, dir := range storedVersions(t, pattern) {
@@ -46,7 +39,7 @@ func testCasinos(t *testing.T, pattern string, node fairNode, tables ...string) 
 			all.Go(func() {
 				t.Run(filepath.Base(dir)+"/"+d.name, func(t *testing.T) {
 					s := site{database: d, dir: t.TempDir()}
-					s.address, s.tables = d.restore(t, dir, types)
+					s.address, s.tables = d.restore(t, dir)
 					unpack(t, filepath.Join(dir, d.name+".node.tar.gz"), s.dir)
 					// This fault fails each attempt to resume, but does not pause a running room.
 					failResume := func(r *casino.Rules) { r.Status = func(room.Seat, room.Status) { panic("not corrected yet") } }
@@ -57,16 +50,6 @@ func testCasinos(t *testing.T, pattern string, node fairNode, tables ...string) 
 		}
 	}
 	all.Wait()
-}
-
-// casinoTables returns the tables of a casino, with some that have no document type.
-func casinoTables(others []string) []*orm.Type {
-	cfg := casino.Assembly(0)
-	types := slices.Concat(cfg.Documents, cfg.Parts[0].Documents, cfg.Parts[1].Documents)
-	for _, table := range append(others, "troupe_cluster", "troupe_clock") {
-		types = append(types, orm.Document[casino.Receipt](table)) // only the name matters
-	}
-	return types
 }
 
 // casinoRun is one run of the program of c1eded0f. In each stored world:
@@ -95,9 +78,6 @@ func (s site) runCasino(t *testing.T, node fairNode, build casino.Build, visit f
 	defer w.close()
 	troupe.Provide(w.Node(), &build)
 	w.queue, _ = server.Shared[*mq.Queue](w.Server)
-	if build.Refuse != nil && build.Break != nil { // the writer's last run
-		new(raise).install(w.Node(), w.queue) // keeps the events in their outboxes
-	}
 	w.check(w.Start(w.ctx))
 	visit(w)
 }
@@ -156,7 +136,7 @@ func (w casinoRun) looter(name string) casino.PlayerRef { return casino.PlayerNa
 func (w casinoRun) table(key string) casino.TableRef { return casino.TableNamed(w.Node(), key) }
 
 func (w casinoRun) player(ref troupe.Ref) casino.PlayerData {
-	return readStored[casino.PlayerData](fair{running: w.running}, ref)
+	return readStored[casino.PlayerData](w.running, ref)
 }
 
 func (w casinoRun) leave(key string, players ...int) {
@@ -231,56 +211,4 @@ func (w casinoRun) expectEvents(names ...string) {
 		names = slices.Delete(names, i, i+1)
 	}
 	w.t.Cleanup(func() { w.equal("the number of further events", len(w.events), 0) })
-}
-
-// storeCasinos creates a world in each database and packs it into dir. It runs only with -write.
-func storeCasinos(t *testing.T, dir string, node fairNode, types []*orm.Type) {
-	createFolder(t, dir)
-	for _, d := range databases {
-		s := site{database: d, dir: t.TempDir(), address: d.create(t, types), tables: prefix}
-		refuse := errors.New("not now")
-		s.runCasino(t, node, casino.Build{}, casinoRun.writeHandled)
-		s.runCasino(t, node, casino.Build{Refuse: refuse}, casinoRun.writeUnpaid)
-		s.runCasino(t, node, casino.Build{Refuse: refuse, Break: func(r *casino.Rules) { r.Grace = time.Second }}, casinoRun.writePauses)
-		pack(t, s.dir, filepath.Join(dir, d.name+".node.tar.gz"))
-		d.save(t, s.address, dir, types)
-	}
-}
-
-func (w casinoRun) sitAndBet(key string, n int, seat room.Seat) {
-	w.check(w.gambler(key, n).Sit(w.ctx, key, n == 1, int64(100*n)))
-	w.check(w.table(key).Move(w.ctx, seat, room.Pot, int64(10*n)))
-}
-
-func (w casinoRun) writeHandled() {
-	for _, key := range []string{"open", "aborted", "resumed"} {
-		for seat := range room.Seat(3) {
-			w.sitAndBet(key, int(seat)+1, seat)
-		}
-	}
-	w.leave("open", 3)
-	w.sitAndBet("open", 4, 2)
-	w.joinGroup()
-	w.check(w.looter("handled").Loot(w.ctx, "handled"))
-	w.await("the event", func() bool { return len(w.events) > 0 })
-	w.await("the rest of the open table", func() bool {
-		var record struct{ Due time.Time }
-		fair{running: w.running}.decodeRow("troupe_room", "table/@open", &record)
-		return time.Until(record.Due) > time.Hour
-	})
-}
-
-func (w casinoRun) writeUnpaid() {
-	for _, key := range []string{"aborted", "resumed"} {
-		w.leave(key, 3)
-		w.sitAndBet(key, 4, 2)
-	}
-	w.check(w.looter("in stream").Loot(w.ctx, "in stream"))
-	w.await("the empty outbox", func() bool { return len(w.player(troupe.Name("player", "in stream")).Outbox.Out) == 0 })
-}
-
-func (w casinoRun) writePauses() {
-	w.leave("aborted", 2)
-	w.leave("resumed", 2)
-	w.check(w.looter("in outbox").Loot(w.ctx, "in outbox"))
 }

@@ -7,13 +7,11 @@ import (
 	"errors"
 	"log/slog"
 	"reflect"
-	"slices"
 	"testing"
 
 	"github.com/troupe-go/troupe"
 	game "github.com/troupe-go/troupe/chaos/compat/595afab"
 	"github.com/troupe-go/troupe/history"
-	_ "github.com/troupe-go/troupe/internal/nocache"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -65,18 +63,13 @@ func deposit[T game.Vault | recordedVault](t *testing.T, open func() (orm.Store,
 	return gold, page.Entries
 }
 
-// TestHistoryOn595afab adds history to the stored worlds of that release. Then the game without
+// TestHistoryOn595afab adds history to the stored worlds of that commit. Then the game without
 // history changes a document, as after a rollback, which leaves a gap. On the database servers,
 // the world finally becomes a development copy.
 func TestHistoryOn595afab(t *testing.T) {
-	types, err := game.Types()
-	if err != nil {
-		t.Fatal(err)
-	}
 	for _, d := range databases {
 		t.Run(d.name, func(t *testing.T) {
-			added := []*orm.Type{orm.Document[game.Vault]("vault_history"), orm.Document[game.Vault]("history_links")} // to be dropped
-			address, tables := d.restore(t, "595afab/testdata/v3", slices.Concat(types, added))
+			address, tables := d.restore(t, "595afab/testdata/v3")
 			open := func() (orm.Store, error) { return d.open(t.Context(), address, tables) }
 			first, entries := deposit[recordedVault](t, open, 100)
 			if first < 2 || len(entries) != 1 {

@@ -10,9 +10,6 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// Policy is a node service that decides whether an inbox accepts mail.
-type Policy func(text string) error
-
 // InboxData is the document of an inbox.
 type InboxData struct {
 	Mail   []string // in processing order
@@ -40,11 +37,6 @@ func (i *Inbox) Write(ctx context.Context, to int64, text string) error {
 //
 //troupe:durable
 func (i *Inbox) Receive(_ context.Context, text string) error {
-	if check, ok := troupe.Service[Policy](i); ok {
-		if err := check(text); err != nil {
-			return err
-		}
-	}
 	i.doc.Data.Mail = append(i.doc.Data.Mail, text)
 	return nil
 }

@@ -8,15 +8,10 @@ import (
 	"slices"
 
 	"github.com/troupe-go/troupe/leaderboard"
-	"github.com/troupe-go/troupe/server"
 )
 
 // allTime has the sum of each player's points.
 const allTime leaderboard.Board = "points"
-
-func leaderboards() server.Part {
-	return leaderboard.Part(leaderboard.Config{Boards: map[leaderboard.Board]leaderboard.Rules{allTime: {Scoring: leaderboard.Sum}}})
-}
 
 // Pay adds the points of a game, once. The room repeats it until it receives Paid.
 func (p *Player) Pay(ctx context.Context, room string, points int32) error {

@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: MIT
 
-// Package poker has a room that pays during a stay, and holds the results of players who leave. Its history and its
-// leaderboard add rows whose shard keys differ from their keys.
-//
-// The package is frozen. That includes the output of the generator of commit 3ea76194 ("troupe gen")
-// and the worlds that this commit stored (testdata/v9, testdata/moved/v9 and testdata/sharded/v9).
-// Every later version must build the program and open the worlds; see CONTRIBUTING.md.
+// Package poker has the actors of the worlds that commit 3ea76194 stored. Its room pays during a stay, and holds
+// the results of players who leave. Its history and its leaderboard add rows whose shard keys differ from their keys.
 package poker
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -19,6 +14,8 @@ import (
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
+
+//go:generate go run github.com/troupe-go/troupe/cmd/troupe gen
 
 const (
 	// BuyIn is the stake of each seat.
@@ -42,9 +39,6 @@ func Assembly() server.Config {
 		},
 	}
 }
-
-// Refusal is a node service that makes all results fail.
-type Refusal struct{}
 
 // GamblerData is a player's document. Gold begins at 0, and can be negative.
 //
@@ -77,9 +71,6 @@ func (p *Gambler) enter(context.Context, room.Entry) error {
 }
 
 func (p *Gambler) collect(_ context.Context, r room.Result[int64]) error {
-	if _, refuses := troupe.Service[Refusal](p); refuses {
-		return errors.New("not now")
-	}
 	d := &p.Doc.Data
 	d.Gold += r.Value + r.Payout
 	d.Receipts = append(d.Receipts, Receipt{Prize: r.Value, Payout: r.Payout, Interim: r.Interim, Aborted: r.Aborted})

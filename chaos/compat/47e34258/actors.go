@@ -12,9 +12,6 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// Policy is a node service that decides whether a player accepts mail.
-type Policy func(text string) error
-
 // Card is an item with a trail.
 type Card struct {
 	UID  int64 `orm:"item"`
@@ -107,11 +104,6 @@ func (p *Player) Write(ctx context.Context, to []int64, text string) error {
 //
 //troupe:durable
 func (p *Player) Receive(_ context.Context, text string) error {
-	if check, ok := troupe.Service[Policy](p); ok {
-		if err := check(text); err != nil {
-			return err
-		}
-	}
 	p.mailbox.Data.Mail = append(p.mailbox.Data.Mail, text)
 	return nil
 }

@@ -1,18 +1,13 @@
 // SPDX-License-Identifier: MIT
 
-// Package game is a user program written against the API of commit 47e34258. It uses accounts,
-// history, jobs and a queue with partitions.
-//
-// The package is frozen. That includes the output of that commit's generator
-// ("troupe gen -go bots/bots.go") and the world that it stored (testdata/v4). Every later
-// version must build the program and open the world; see CONTRIBUTING.md.
+// Package game has the actors of the worlds that commit 47e34258 stored. It uses accounts, history, jobs
+// and a queue with partitions.
 package game
 
 import (
 	"context"
 	"log/slog"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -26,6 +21,8 @@ import (
 	"github.com/troupe-go/troupe/transport"
 	"github.com/troupe-go/troupe/transport/memory"
 )
+
+//go:generate go run github.com/troupe-go/troupe/cmd/troupe gen -go bots/bots.go
 
 // retention keeps the stored queue and the grace period from expiring.
 const retention = 100 * 365 * 24 * time.Hour
@@ -42,7 +39,6 @@ type Config struct {
 	Store     orm.Store
 	QueuePort int // free loopback port for the embedded NATS server
 	Logger    *slog.Logger
-	Jobs      jobs.Config
 }
 
 // Assembly returns the only voter of a cluster. The provider "platform" takes a ticket for the user's ID.
@@ -64,17 +60,7 @@ func Assembly(cfg Config) server.Config {
 			}}),
 			mq.Part(mq.Config{ClientPort: cfg.QueuePort - nodePort, MaxBytes: 16 << 20, KeepDead: retention, KeepEvents: retention, Tries: 1000}),
 			history.Part(history.Config{Keep: history.Forever}),
-			jobs.Part(cfg.Jobs),
+			jobs.Part(jobs.Config{}),
 		},
 	}
-}
-
-// Types returns the document types of the program and its parts.
-func Types() []*orm.Type {
-	cfg := Assembly(Config{})
-	types := slices.Clone(cfg.Documents)
-	for _, p := range cfg.Parts {
-		types = append(types, p.Documents...)
-	}
-	return orm.Distinct(types)
 }

@@ -1,11 +1,7 @@
 // SPDX-License-Identifier: MIT
 
-// Package game is a user program written against the API of commit 595afab. It uses package
-// server, tables, transactions, durable messages and the gateway's stored token key.
-//
-// The package is frozen. That includes the output of that commit's generator
-// ("troupe gen -go bots/bots.go") and the world that it stored (testdata/v3). Every later
-// version must build the program and open the world; see CONTRIBUTING.md.
+// Package game has the actors of the worlds that commit 595afab stored. It uses package server, tables,
+// transactions, durable messages and the gateway's stored token key.
 package game
 
 import (
@@ -15,7 +11,6 @@ import (
 	"log/slog"
 	"net/http"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -27,6 +22,8 @@ import (
 	"github.com/troupe-go/troupe/transport"
 	"github.com/troupe-go/troupe/transport/memory"
 )
+
+//go:generate go run github.com/troupe-go/troupe/cmd/troupe gen -go bots/bots.go
 
 //go:embed tables
 var tableFiles embed.FS
@@ -62,7 +59,6 @@ type Config struct {
 	Store     orm.Store
 	QueuePort int // free loopback port for the embedded NATS server
 	Logger    *slog.Logger
-	Accept    Policy // optional
 }
 
 // Assembly returns the only voter of a cluster. The query parameter "name" logs a player in.
@@ -84,22 +80,6 @@ func Assembly(cfg Config) (server.Config, error) {
 			}}),
 			mq.Part(mq.Config{ClientPort: cfg.QueuePort - nodePort, MaxBytes: 16 << 20, KeepDead: retention, KeepEvents: retention, Tries: 1000}),
 			table.Part[Tables](files),
-			{Name: "policy", Setup: func(_ context.Context, s *server.Server) error {
-				if cfg.Accept != nil {
-					troupe.Provide(s.Node(), cfg.Accept)
-				}
-				return nil
-			}},
 		},
 	}, err
-}
-
-// Types returns the document types of the program and its parts.
-func Types() ([]*orm.Type, error) {
-	cfg, err := Assembly(Config{})
-	types := slices.Clone(cfg.Documents)
-	for _, p := range cfg.Parts {
-		types = append(types, p.Documents...)
-	}
-	return orm.Distinct(types), err
 }

@@ -12,9 +12,6 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// Policy is a node service that decides whether a player accepts mail.
-type Policy func(text string) error
-
 // Profile is a player's document. Gold is a renamed field: it is stored as Copper.
 type Profile struct {
 	Gold   int64    `orm:"index,history,was=Copper"`
@@ -75,11 +72,6 @@ func (p *Player) Cancel(ctx context.Context, to int64, text string) (int, error)
 //
 //troupe:durable
 func (p *Player) Receive(_ context.Context, text string) error {
-	if check, ok := troupe.Service[Policy](p); ok {
-		if err := check(text); err != nil {
-			return err
-		}
-	}
 	p.profile.Data.Mail = append(p.profile.Data.Mail, text)
 	return nil
 }

@@ -20,7 +20,7 @@ const (
 	countdownSeconds = 3
 	matchSeconds     = 30
 
-	size   = 480 // of the square floor; page/floor.js has the same value
+	size   = 480 // of the square floor
 	margin = 16  // between the wall and the center of a runner or a coin
 	speed  = 8   // per tick
 	reach  = 22  // the distance at which a runner collects a coin

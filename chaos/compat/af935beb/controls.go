@@ -4,26 +4,20 @@ package game
 
 import (
 	"context"
-	"errors"
 	"sync"
 	"sync/atomic"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
-	"github.com/troupe-go/troupe/gate/room"
 )
 
 // Controls is the service by which a test steers and observes the game.
 type Controls struct {
 	// Speed is the number of steps that an arena makes in one tick.
 	Speed atomic.Int32
-	// Refusing has the troupe.Ref of each player who refuses results and rewards.
-	Refusing sync.Map
 	// Closed has the troupe.Ref of each player who has got gate.Closed.
 	Closed sync.Map
 }
-
-var errRefused = errors.New("the player's purse is locked")
 
 func controls(from troupe.Caller) *Controls {
 	c, _ := troupe.Service[*Controls](from)
@@ -38,25 +32,10 @@ func (a *Arena) tickAtSpeed() {
 	}
 }
 
-func (p *Player) refuses() bool {
-	_, found := controls(p).Refusing.Load(p.Ref())
-	return found
-}
-
-func (p *Player) collectUnlessRefused(ctx context.Context, r room.Result[Prize]) error {
-	if p.refuses() {
-		return errRefused
-	}
-	return p.collect(ctx, r)
-}
-
 // AddGold pays the reward of a level.
 //
 //troupe:step
 func (p *Player) AddGold(_ context.Context, gold int64) error {
-	if p.refuses() {
-		return errRefused
-	}
 	p.Doc.Data.Gold += gold
 	return nil
 }

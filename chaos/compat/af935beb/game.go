@@ -40,10 +40,3 @@ func Matchmaker() server.Part {
 	})
 	return matchmaking.Part(matchmaking.Config[Ticket]{Rule: byRating, MaxParty: 2, Begin: room.Begin[Ticket](arenaKind)})
 }
-
-// Leaderboards has the weekly board, which is reset on Monday at 00:00 UTC.
-func Leaderboards() server.Part {
-	return leaderboard.Part(leaderboard.Config{Boards: map[leaderboard.Board]leaderboard.Rules{
-		weekly: {Scoring: leaderboard.Sum, Reset: "0 0 * * MON"},
-	}})
-}

@@ -52,7 +52,7 @@ func (p *Player) OnActivate(ctx context.Context) error {
 	err := p.Start(ctx, room.Options[Ticket, Prize]{
 		Name:   func() string { return d.Name },
 		Ticket: func(string) Ticket { return Ticket{Rating: d.Rating} },
-		Result: p.collectUnlessRefused,
+		Result: p.collect,
 	})
 	if err == nil && d.Name == "" { // a new player
 		d.Name, d.Rating = fmt.Sprint("Runner ", 100+rand.IntN(900)), 1000

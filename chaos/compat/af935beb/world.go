@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: MIT
 
-// Package game is the game of "troupe new -arena" at commit af935beb, with a longer grace time. world.go,
-// controls.go and puzzle.go add a choice of the database, a family of boards, and a room without a tick.
-//
-// The package is frozen. That includes the output of that commit's generator
-// ("troupe gen -go bots/game.go") and the worlds that it stored (testdata/v7 and testdata/standalone/v7).
-// Every later version must build the program and open the worlds; see CONTRIBUTING.md.
+// Package game has the actors of the worlds that commit af935beb stored. It is the game of that commit's
+// "troupe new -arena", with a longer grace time, a family of boards, and a room without a tick.
 package game
 
 import (
 	"path/filepath"
-	"slices"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -23,6 +18,8 @@ import (
 	"github.com/troupe-go/troupe/transport"
 	"github.com/troupe-go/troupe/transport/memory"
 )
+
+//go:generate go run github.com/troupe-go/troupe/cmd/troupe gen -go bots/game.go
 
 const (
 	// Weekly has the coins of ranked matches.
@@ -44,11 +41,7 @@ func Standalone(dir string, store orm.Store) server.Config {
 		Documents: append(Documents(), orm.Document[PuzzleData]("puzzle", orm.ShortLived())),
 		Parts: []server.Part{
 			gate.Part(gate.PartConfig{}),
-			account.Part(account.Config{
-				Passwords:   account.StrongPasswords,
-				SendConfirm: sendConfirm, SendReset: sendReset, SendNotice: sendNotice,
-			}),
-			account.MailPart(),
+			account.Part(account.Config{}),
 			Rooms(), Matchmaker(), allBoards(),
 			console.Part(console.Config{}),
 		},
@@ -77,14 +70,4 @@ func allBoards() server.Part {
 
 func reward(from troupe.Caller, _ leaderboard.Season, winner leaderboard.Entry) troupe.Step {
 	return PlayerAt(from, winner.Player).StepAddGold(60 / winner.Rank)
-}
-
-// Types returns the document types of the program and its parts.
-func Types() []*orm.Type {
-	cfg := Standalone("", nil)
-	types := slices.Clone(cfg.Documents)
-	for _, p := range cfg.Parts {
-		types = append(types, p.Documents...)
-	}
-	return orm.Distinct(types)
 }

@@ -1,11 +1,7 @@
 // SPDX-License-Identifier: MIT
 
-// Package b20e2b3 is a user program written against the API of commit b20e2b3. It uses
-// durable messages, reminders, events, charts, rollouts, the gate and state synchronization.
-//
-// The package is frozen. That includes the output of that commit's generator
-// ("troupe gen -go bots/bots.go") and the world that it stored (testdata/v2). Every later
-// version must build the program and open the world; see CONTRIBUTING.md.
+// Package b20e2b3 has the actors of the worlds that commit b20e2b3 stored. It uses durable messages,
+// reminders, events, charts, rollouts, the gate and state synchronization.
 package b20e2b3
 
 import (
@@ -27,6 +23,8 @@ import (
 	"github.com/troupe-go/troupe/transport"
 	"github.com/troupe-go/troupe/transport/memory"
 )
+
+//go:generate go run github.com/troupe-go/troupe/cmd/troupe gen -go bots/bots.go
 
 //go:embed charts
 var chartFiles embed.FS
@@ -51,7 +49,6 @@ type Config struct {
 	Dir       string // contains the Raft directory and the queue directory
 	Store     orm.Store
 	QueuePort int // free loopback port for the embedded NATS server
-	Tries     int // see mq.Config
 	Logger    *slog.Logger
 }
 
@@ -105,7 +102,7 @@ func (w *World) join(cfg Config) error {
 	}
 	if w.Queue, err = mq.Join(w.Node, mq.Config{
 		DataDir: filepath.Join(cfg.Dir, "queue"), ClientPort: cfg.QueuePort - nodePort,
-		MaxBytes: 16 << 20, KeepDead: Retention, KeepEvents: Retention, Tries: cfg.Tries,
+		MaxBytes: 16 << 20, KeepDead: Retention, KeepEvents: Retention,
 	}); err != nil {
 		return err
 	}

@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: MIT
 
-// Package casino has rooms with stakes, and players who store and publish protobuf messages.
-//
-// The package is frozen. That includes the output of the generator of commit c1eded0f ("troupe gen")
-// and the worlds that this commit stored (testdata/v8 and testdata/standalone/v8).
-// Every later version must build the program and open the worlds; see CONTRIBUTING.md.
+// Package casino has the actors of the worlds that commit c1eded0f stored: rooms with stakes, and players
+// who store and publish protobuf messages.
 package casino
 
 import (
@@ -21,6 +18,8 @@ import (
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
+
+//go:generate go run github.com/troupe-go/troupe/cmd/troupe gen
 
 // retention keeps the stored seats, pauses and events from expiring.
 const retention = 50 * 365 * 24 * time.Hour
@@ -48,8 +47,6 @@ type Rules = room.Rules[struct{}, *openpb.Bag]
 type Build struct {
 	// Break, if set, changes the rules of the tables other than "open".
 	Break func(*Rules)
-	// Refuse, if set, is the error of all results.
-	Refuse error
 }
 
 // PlayerData is a player's document. Gold begins at 0, and can be negative.
@@ -91,8 +88,7 @@ func (p *Player) collect(_ context.Context, r room.Result[*openpb.Bag]) error {
 	d := &p.Doc.Data
 	d.Gold += r.Payout
 	d.Receipts = append(d.Receipts, Receipt{Paid: r.Paid, Aborted: r.Aborted, Prize: r.Value})
-	build, _ := troupe.Service[*Build](p)
-	return build.Refuse
+	return nil
 }
 
 // Sit opens or joins the table with a key. Without a key, it joins any table of the mode "open".

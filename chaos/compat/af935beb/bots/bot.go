@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: MIT
 
-// Package bots also has a Bot that plays the arena, for the tests and for cmd/bots.
+// Package bots has the generated client, and a Bot that mirrors its state.
 package bots
 
 import (
 	"errors"
-	"math"
 	"slices"
 	"sync"
 
@@ -13,7 +12,7 @@ import (
 	"github.com/troupe-go/troupe/gate/live"
 )
 
-// Bot mirrors what the page shows, for the tests and cmd/bots. Its methods are safe for concurrent use.
+// Bot mirrors the state that a client receives. Its methods are safe for concurrent use.
 type Bot struct {
 	mu      sync.Mutex
 	player  live.Mirror[PlayerDataState]
@@ -47,28 +46,4 @@ func (b *Bot) Arena() ArenaDataState {
 	state := b.arena.State
 	state.Room.Members, state.Scores = slices.Clone(state.Room.Members), slices.Clone(state.Scores)
 	return state
-}
-
-// Pos returns the position of the bot's runner, or zeros without a runner.
-func (b *Bot) Pos() [2]float32 {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	for runner := range b.runners.All() {
-		if runner.State.Seat == b.player.State.At.Seat {
-			return runner.State.Pos
-		}
-	}
-	return [2]float32{}
-}
-
-// Aim returns the direction from the bot's runner to the nearest coin.
-func (b *Bot) Aim() (x, y float32) {
-	pos, nearest := b.Pos(), math.Inf(1)
-	for _, coin := range b.Arena().Coins {
-		dx, dy := coin.X-pos[0], coin.Y-pos[1]
-		if distance := math.Hypot(float64(dx), float64(dy)); distance < nearest {
-			nearest, x, y = distance, dx, dy
-		}
-	}
-	return x, y
 }
