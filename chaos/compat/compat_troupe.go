@@ -12,22 +12,22 @@ import (
 	"github.com/troupe-go/troupe/wire"
 )
 
-// GuildRef calls and sends to one actor of kind "guild".
+// GuildRef is a typed reference to one actor of kind "guild".
 type GuildRef struct {
 	troupe.Handle
 }
 
-// GuildAt returns the reference to the actor that ref names.
+// GuildAt returns a typed reference to the actor that ref identifies.
 func GuildAt(from troupe.Caller, ref troupe.Ref) GuildRef {
 	return GuildRef{troupe.HandleOf(from, ref)}
 }
 
-// GuildOf returns the reference to the only actor of the kind.
+// GuildOf returns a reference to the only actor of the kind.
 func GuildOf(from troupe.Caller) GuildRef {
 	return GuildRef{troupe.HandleOf(from, troupe.ID("guild", 0))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r GuildRef) With(ctx context.Context) GuildRef {
 	return GuildRef{r.Handle.With(ctx)}
 }
@@ -40,16 +40,19 @@ func (r GuildRef) Join(ctx context.Context, name string) (int, error) {
 	return reply.R0, err
 }
 
-// SendJoin sends to Guild.Join without waiting.
+// SendJoin sends a one-way message to Guild.Join without waiting.
 func (r GuildRef) SendJoin(name string) error {
 	return troupe.Post(r.Handle, &guildJoin, guildJoinArgs{Name: name})
 }
 
-// guildHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// guildHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type guildHandlers interface {
 	Join(ctx context.Context, name string) (int, error)
 }
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ guildHandlers = (*Guild)(nil)
 
 // guildMethods lists the handlers in order of their numbers.
 var guildMethods = []troupe.AnyMethod{&guildJoin}
@@ -84,27 +87,27 @@ func guildInvokeJoin(ctx context.Context, self any, args *guildJoinArgs, reply *
 	return err
 }
 
-// PlayerRef calls and sends to one actor of kind "player".
+// PlayerRef is a typed reference to one actor of kind "player".
 type PlayerRef struct {
 	troupe.Handle
 }
 
-// PlayerAt returns the reference to the actor that ref names.
+// PlayerAt returns a typed reference to the actor that ref identifies.
 func PlayerAt(from troupe.Caller, ref troupe.Ref) PlayerRef {
 	return PlayerRef{troupe.HandleOf(from, ref)}
 }
 
-// PlayerOf returns the reference to the player with that key.
+// PlayerOf returns a reference to the player with the given id.
 func PlayerOf(from troupe.Caller, id int64) PlayerRef {
 	return PlayerRef{troupe.HandleOf(from, troupe.ID("player", id))}
 }
 
-// PlayerNamed returns the reference to the player with that string key.
+// PlayerNamed returns a reference to the player with the given name.
 func PlayerNamed(from troupe.Caller, name string) PlayerRef {
-	return PlayerRef{troupe.HandleOf(from, troupe.Name("player", name))}
+	return PlayerRef{troupe.HandleNamed(from, "player", name)}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r PlayerRef) With(ctx context.Context) PlayerRef {
 	return PlayerRef{r.Handle.With(ctx)}
 }
@@ -117,7 +120,7 @@ func (r PlayerRef) Create(ctx context.Context, name string, gold int64) error {
 	return err
 }
 
-// SendCreate sends to Player.Create without waiting.
+// SendCreate sends a one-way message to Player.Create without waiting.
 func (r PlayerRef) SendCreate(name string, gold int64) error {
 	return troupe.Post(r.Handle, &playerCreate, playerCreateArgs{Name: name, Gold: gold})
 }
@@ -126,13 +129,13 @@ func (r PlayerRef) SendCreate(name string, gold int64) error {
 //
 // Show returns copies of what the documents hold.
 func (r PlayerRef) Show(ctx context.Context) (Sheet, []string, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerShow, playerShowArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerShow, wire.Empty{})
 	return reply.R0, reply.R1, err
 }
 
-// SendShow sends to Player.Show without waiting.
+// SendShow sends a one-way message to Player.Show without waiting.
 func (r PlayerRef) SendShow() error {
-	return troupe.Post(r.Handle, &playerShow, playerShowArgs{})
+	return troupe.Post(r.Handle, &playerShow, wire.Empty{})
 }
 
 // Trade calls the handler Player.Trade and waits for its reply.
@@ -143,7 +146,7 @@ func (r PlayerRef) Trade(ctx context.Context, give []Item, price map[string]int6
 	return reply.R0, reply.R1, err
 }
 
-// SendTrade sends to Player.Trade without waiting.
+// SendTrade sends a one-way message to Player.Trade without waiting.
 func (r PlayerRef) SendTrade(give []Item, price map[string]int64, note *Item, at time.Time, raw []byte) error {
 	return troupe.Post(r.Handle, &playerTrade, playerTradeArgs{Give: give, Price: price, Note: note, At: at, Raw: raw})
 }
@@ -152,23 +155,26 @@ func (r PlayerRef) SendTrade(give []Item, price map[string]int64, note *Item, at
 //
 // Forget deletes the diary.
 func (r PlayerRef) Forget(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerForget, playerForgetArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerForget, wire.Empty{})
 	return err
 }
 
-// SendForget sends to Player.Forget without waiting.
+// SendForget sends a one-way message to Player.Forget without waiting.
 func (r PlayerRef) SendForget() error {
-	return troupe.Post(r.Handle, &playerForget, playerForgetArgs{})
+	return troupe.Post(r.Handle, &playerForget, wire.Empty{})
 }
 
-// playerHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// playerHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type playerHandlers interface {
 	Create(ctx context.Context, name string, gold int64) error
 	Show(ctx context.Context) (Sheet, []string, error)
 	Trade(ctx context.Context, give []Item, price map[string]int64, note *Item, at time.Time, raw []byte) (int64, Item, error)
 	Forget(ctx context.Context) error
 }
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
 var playerMethods = []troupe.AnyMethod{&playerCreate, &playerShow, &playerTrade, &playerForget}
@@ -181,10 +187,7 @@ type playerCreateArgs struct {
 	Gold int64  `troupe:"2"`
 }
 
-type playerCreateReply struct {
-}
-
-var playerCreate = troupe.Method[playerCreateArgs, playerCreateReply]{
+var playerCreate = troupe.Method[playerCreateArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Create",
 		Number:   1,
@@ -194,16 +197,13 @@ var playerCreate = troupe.Method[playerCreateArgs, playerCreateReply]{
 	Invoke:      playerInvokeCreate,
 	AppendArgs:  playerCreateAppendArgs,
 	ParseArgs:   playerCreateParseArgs,
-	AppendReply: playerCreateAppendReply,
-	ParseReply:  playerCreateParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeCreate(ctx context.Context, self any, args *playerCreateArgs, _ *playerCreateReply) (err error) {
+func playerInvokeCreate(ctx context.Context, self any, args *playerCreateArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Create(ctx, args.Name, args.Gold)
 	return err
-}
-
-type playerShowArgs struct {
 }
 
 type playerShowReply struct {
@@ -211,20 +211,20 @@ type playerShowReply struct {
 	R1 []string `troupe:"2"`
 }
 
-var playerShow = troupe.Method[playerShowArgs, playerShowReply]{
+var playerShow = troupe.Method[wire.Empty, playerShowReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Show",
 		Number: 2,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeShow,
-	AppendArgs:  playerShowAppendArgs,
-	ParseArgs:   playerShowParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerShowAppendReply,
 	ParseReply:  playerShowParseReply,
 }
 
-func playerInvokeShow(ctx context.Context, self any, _ *playerShowArgs, reply *playerShowReply) (err error) {
+func playerInvokeShow(ctx context.Context, self any, _ *wire.Empty, reply *playerShowReply) (err error) {
 	reply.R0, reply.R1, err = self.(playerHandlers).Show(ctx)
 	return err
 }
@@ -261,33 +261,27 @@ func playerInvokeTrade(ctx context.Context, self any, args *playerTradeArgs, rep
 	return err
 }
 
-type playerForgetArgs struct {
-}
-
-type playerForgetReply struct {
-}
-
-var playerForget = troupe.Method[playerForgetArgs, playerForgetReply]{
+var playerForget = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Forget",
 		Number: 4,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      playerInvokeForget,
-	AppendArgs:  playerForgetAppendArgs,
-	ParseArgs:   playerForgetParseArgs,
-	AppendReply: playerForgetAppendReply,
-	ParseReply:  playerForgetParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeForget(ctx context.Context, self any, _ *playerForgetArgs, _ *playerForgetReply) (err error) {
+func playerInvokeForget(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Forget(ctx)
 	return err
 }
 
 func guildJoinAppendArgs(b []byte, m *guildJoinArgs) []byte {
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0xa), m.Name)
+		b = wire.PutString(b, 0xa, m.Name)
 	}
 	return b
 }
@@ -297,31 +291,17 @@ func guildJoinParseArgs(b []byte, m *guildJoinArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("guildJoinArgs.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("guildJoinArgs.Name", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("guildJoinArgs 1:Name", tag, i)
 		}
 	}
 	return nil
@@ -329,7 +309,7 @@ func guildJoinParseArgs(b []byte, m *guildJoinArgs) error {
 
 func guildJoinAppendReply(b []byte, m *guildJoinReply) []byte {
 	if m.R0 != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.R0))
+		b = wire.PutVarint(b, 0x8, uint64(m.R0))
 	}
 	return b
 }
@@ -339,36 +319,20 @@ func guildJoinParseReply(b []byte, m *guildJoinReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // R0
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("guildJoinReply.R0", wire.Error(n))
-			}
-			if int64(int(v)) != int64(v) {
-				return wire.InField("guildJoinReply.R0", wire.ErrRange)
-			}
 			m.R0 = int(v)
-			b = b[n:]
+			if uint64(m.R0) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("guildJoinReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("guildJoinReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -376,10 +340,10 @@ func guildJoinParseReply(b []byte, m *guildJoinReply) error {
 
 func playerCreateAppendArgs(b []byte, m *playerCreateArgs) []byte {
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0xa), m.Name)
+		b = wire.PutString(b, 0xa, m.Name)
 	}
 	if m.Gold != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Gold))
+		b = wire.PutVarint(b, 0x10, uint64(m.Gold))
 	}
 	return b
 }
@@ -389,98 +353,19 @@ func playerCreateParseArgs(b []byte, m *playerCreateArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("playerCreateArgs.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		case 0x10: // Gold
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerCreateArgs.Gold", wire.Error(n))
-			}
 			m.Gold = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerCreateArgs.Name", wire.WrongType(tag))
-			case 2:
-				return wire.InField("playerCreateArgs.Gold", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
 		}
-	}
-	return nil
-}
-
-func playerCreateAppendReply(b []byte, _ *playerCreateReply) []byte {
-	return b
-}
-
-func playerCreateParseReply(b []byte, m *playerCreateReply) error {
-	*m = playerCreateReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
-		switch tag {
-		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
-		}
-	}
-	return nil
-}
-
-func playerShowAppendArgs(b []byte, _ *playerShowArgs) []byte {
-	return b
-}
-
-func playerShowParseArgs(b []byte, m *playerShowArgs) error {
-	*m = playerShowArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
-		switch tag {
-		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+		if i < 0 {
+			return wire.Refused("playerCreateArgs 1:Name 2:Gold", tag, i)
 		}
 	}
 	return nil
@@ -491,14 +376,10 @@ func playerShowAppendReply(b []byte, m *playerShowReply) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendSheet(b, &m.R0, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	for i := range m.R1 {
-		b = wire.AppendString(append(b, 0x12), m.R1[i])
+		b = wire.PutString(b, 0x12, m.R1[i])
 	}
 	return b
 }
@@ -508,47 +389,24 @@ func playerShowParseReply(b []byte, m *playerShowReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("playerShowReply.R0", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseSheet(content, &m.R0, 2); err != nil {
+					return wire.InField("playerShowReply.R0", err)
+				}
 			}
-			if err := troupeParseSheet(content, &m.R0, 2); err != nil {
-				return wire.InField("playerShowReply.R0", err)
-			}
-			b = b[n:]
 		case 0x12: // R1
-			if len(m.R1) == cap(m.R1) {
-				m.R1 = slices.Grow(m.R1, wire.CountFields(whole, tag))
-			}
-			m.R1 = append(m.R1, "")
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("playerShowReply.R1", wire.Error(n))
-			}
-			m.R1[len(m.R1)-1] = v
-			b = b[n:]
+			m.R1, i = wire.Strings(m.R1, b, i, tag)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerShowReply.R0", wire.WrongType(tag))
-			case 2:
-				return wire.InField("playerShowReply.R1", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("playerShowReply 1:R0 2:R1", tag, i)
 		}
 	}
 	return nil
@@ -572,8 +430,8 @@ func playerTradeAppendArgs(b []byte, m *playerTradeArgs) []byte {
 			elem := m.Price[key]
 			entry := len(b) + 1
 			b = append(b, 0x12, 0)
-			b = wire.AppendString(append(b, 0xa), key)
-			b = wire.AppendVarint(append(b, 0x10), uint64(elem))
+			b = wire.PutString(b, 0xa, key)
+			b = wire.PutVarint(b, 0x10, uint64(elem))
 			b = wire.Close(b, entry)
 		}
 	}
@@ -587,7 +445,7 @@ func playerTradeAppendArgs(b []byte, m *playerTradeArgs) []byte {
 		b = wire.AppendTime(append(b, 0x22), m.At)
 	}
 	if len(m.Raw) > 0 {
-		b = wire.AppendBytes(append(b, 0x2a), m.Raw)
+		b = wire.PutBytes(b, 0x2a, m.Raw)
 	}
 	return b
 }
@@ -597,122 +455,75 @@ func playerTradeParseArgs(b []byte, m *playerTradeArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Give
-			if len(m.Give) == cap(m.Give) {
-				m.Give = slices.Grow(m.Give, wire.CountFields(whole, tag))
+			n := len(m.Give)
+			if n == cap(m.Give) {
+				m.Give = append(m.Give, make([]Item, wire.CountAt(b, i, tag))...)
 			}
-			m.Give = append(m.Give, Item{})
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("playerTradeArgs.Give", wire.Error(n))
+			m.Give = m.Give[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseItem(content, &m.Give[n], 2); err != nil {
+					return wire.InField("playerTradeArgs.Give", err)
+				}
 			}
-			if err := troupeParseItem(content, &m.Give[len(m.Give)-1], 2); err != nil {
-				return wire.InField("playerTradeArgs.Give", err)
-			}
-			b = b[n:]
 		case 0x12: // Price
-			entry, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("playerTradeArgs.Price", wire.Error(size))
+			entry, next := wire.BytesAt(b, i)
+			if next < 0 {
+				return wire.InField("playerTradeArgs.Price", wire.Error(next))
 			}
-			b = b[size:]
 			var key string
 			var elem int64
-			for len(entry) > 0 {
-				tag, n := wire.Tag(entry)
-				if n < 0 {
-					return wire.InField("playerTradeArgs.Price", wire.Error(n))
-				}
-				entry = entry[n:]
+			for b, i := entry, 0; i < len(b); {
+				tag, v, next := wire.Next(b, i)
+				i = next
 				switch tag {
 				case 0xa:
-					v, n := wire.String(entry)
-					if n < 0 {
-						return wire.InField("playerTradeArgs.Price", wire.Error(n))
-					}
-					key = v
-					entry = entry[n:]
+					key, i = wire.StringAt(b, i)
 				case 0x10:
-					var v uint64
-					if len(entry) > 0 && entry[0] < 0x80 {
-						v, n = uint64(entry[0]), 1
-					} else if v, n = wire.Varint(entry); n < 0 {
-						return wire.InField("playerTradeArgs.Price", wire.Error(n))
-					}
 					elem = int64(v)
-					entry = entry[n:]
 				default:
-					if tag>>3 <= 2 {
-						return wire.InField("playerTradeArgs.Price", wire.WrongType(tag))
-					}
-					n = wire.Skip(entry, tag)
-					if n < 0 {
-						return wire.InField("playerTradeArgs.Price", wire.Error(n))
-					}
-					entry = entry[n:]
+					i = wire.SkipAt(b, i, tag, 2)
+				}
+				if i < 0 {
+					return wire.InField("playerTradeArgs.Price", wire.Cause(tag, i))
 				}
 			}
+			i = next
 			if m.Price == nil {
 				m.Price = make(map[string]int64)
 			}
 			m.Price[key] = elem
 		case 0x1a: // Note
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("playerTradeArgs.Note", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if m.Note == nil {
+					m.Note = new(Item)
+				}
+				if err := troupeParseItem(content, m.Note, 2); err != nil {
+					return wire.InField("playerTradeArgs.Note", err)
+				}
 			}
-			if m.Note == nil {
-				m.Note = new(Item)
-			}
-			if err := troupeParseItem(content, m.Note, 2); err != nil {
-				return wire.InField("playerTradeArgs.Note", err)
-			}
-			b = b[n:]
 		case 0x22: // At
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("playerTradeArgs.At", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				v, err := wire.Time(content, m.At)
+				if err != nil {
+					return wire.InField("playerTradeArgs.At", err)
+				}
+				m.At = v
 			}
-			v, err := wire.Time(content, m.At)
-			if err != nil {
-				return wire.InField("playerTradeArgs.At", err)
-			}
-			m.At = v
-			b = b[n:]
 		case 0x2a: // Raw
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("playerTradeArgs.Raw", wire.Error(n))
-			}
-			m.Raw = wire.Clone(content)
-			b = b[n:]
+			m.Raw, i = wire.CloneAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerTradeArgs.Give", wire.WrongType(tag))
-			case 2:
-				return wire.InField("playerTradeArgs.Price", wire.WrongType(tag))
-			case 3:
-				return wire.InField("playerTradeArgs.Note", wire.WrongType(tag))
-			case 4:
-				return wire.InField("playerTradeArgs.At", wire.WrongType(tag))
-			case 5:
-				return wire.InField("playerTradeArgs.Raw", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 5)
+		}
+		if i < 0 {
+			return wire.Refused("playerTradeArgs 1:Give 2:Price 3:Note 4:At 5:Raw", tag, i)
 		}
 	}
 	return nil
@@ -720,17 +531,13 @@ func playerTradeParseArgs(b []byte, m *playerTradeArgs) error {
 
 func playerTradeAppendReply(b []byte, m *playerTradeReply) []byte {
 	if m.R0 != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.R0))
+		b = wire.PutVarint(b, 0x8, uint64(m.R0))
 	}
 	{
 		start := len(b) + 1
 		b = append(b, 0x12, 0)
 		b = troupeAppendItem(b, &m.R1, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -740,100 +547,24 @@ func playerTradeParseReply(b []byte, m *playerTradeReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // R0
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerTradeReply.R0", wire.Error(n))
-			}
 			m.R0 = int64(v)
-			b = b[n:]
 		case 0x12: // R1
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("playerTradeReply.R1", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseItem(content, &m.R1, 2); err != nil {
+					return wire.InField("playerTradeReply.R1", err)
+				}
 			}
-			if err := troupeParseItem(content, &m.R1, 2); err != nil {
-				return wire.InField("playerTradeReply.R1", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerTradeReply.R0", wire.WrongType(tag))
-			case 2:
-				return wire.InField("playerTradeReply.R1", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
 		}
-	}
-	return nil
-}
-
-func playerForgetAppendArgs(b []byte, _ *playerForgetArgs) []byte {
-	return b
-}
-
-func playerForgetParseArgs(b []byte, m *playerForgetArgs) error {
-	*m = playerForgetArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
-		switch tag {
-		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
-		}
-	}
-	return nil
-}
-
-func playerForgetAppendReply(b []byte, _ *playerForgetReply) []byte {
-	return b
-}
-
-func playerForgetParseReply(b []byte, m *playerForgetReply) error {
-	*m = playerForgetReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
-		switch tag {
-		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+		if i < 0 {
+			return wire.Refused("playerTradeReply 1:R0 2:R1", tag, i)
 		}
 	}
 	return nil
@@ -841,16 +572,16 @@ func playerForgetParseReply(b []byte, m *playerForgetReply) error {
 
 func troupeAppendItem(b []byte, m *Item, _ int) []byte {
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0xa), m.Name)
+		b = wire.PutString(b, 0xa, m.Name)
 	}
 	if m.Count != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Count))
+		b = wire.PutVarint(b, 0x10, uint64(m.Count))
 	}
 	if v := math.Float64bits(m.Price); v != 0 {
-		b = wire.AppendFixed64(append(b, 0x19), v)
+		b = wire.PutFixed64(b, 0x19, v)
 	}
 	for i := range m.Runes {
-		b = wire.AppendString(append(b, 0x22), m.Runes[i])
+		b = wire.PutString(b, 0x22, m.Runes[i])
 	}
 	return b
 }
@@ -859,68 +590,26 @@ func troupeParseItem(b []byte, m *Item, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Item.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		case 0x10: // Count
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Item.Count", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Item.Count", wire.ErrRange)
-			}
 			m.Count = int32(v)
-			b = b[n:]
+			if uint64(m.Count) != v {
+				i = wire.BadRange
+			}
 		case 0x19: // Price
-			v, n := wire.Fixed64(b)
-			if n < 0 {
-				return wire.InField("Item.Price", wire.Error(n))
-			}
-			m.Price = math.Float64frombits(v)
-			b = b[n:]
+			m.Price, i = wire.Float64At(b, i)
 		case 0x22: // Runes
-			if len(m.Runes) == cap(m.Runes) {
-				m.Runes = slices.Grow(m.Runes, wire.CountFields(whole, tag))
-			}
-			m.Runes = append(m.Runes, "")
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Item.Runes", wire.Error(n))
-			}
-			m.Runes[len(m.Runes)-1] = v
-			b = b[n:]
+			m.Runes, i = wire.Strings(m.Runes, b, i, tag)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Item.Name", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Item.Count", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Item.Price", wire.WrongType(tag))
-			case 4:
-				return wire.InField("Item.Runes", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("Item 1:Name 2:Count 3:Price 4:Runes", tag, i)
 		}
 	}
 	return nil
@@ -928,13 +617,13 @@ func troupeParseItem(b []byte, m *Item, depth int) error {
 
 func troupeAppendSheet(b []byte, m *Sheet, depth int) []byte {
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0xa), m.Name)
+		b = wire.PutString(b, 0xa, m.Name)
 	}
 	if m.Gold != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Gold))
+		b = wire.PutVarint(b, 0x10, uint64(m.Gold))
 	}
 	if v := math.Float64bits(m.Rating); v != 0 {
-		b = wire.AppendFixed64(append(b, 0x19), v)
+		b = wire.PutFixed64(b, 0x19, v)
 	}
 	if !m.Created.IsZero() {
 		b = wire.AppendTime(append(b, 0x22), m.Created)
@@ -946,31 +635,31 @@ func troupeAppendSheet(b []byte, m *Sheet, depth int) []byte {
 		b = append(b, 0x30, 1)
 	}
 	if m.Level != 0 {
-		b = wire.AppendVarint(append(b, 0x38), uint64(m.Level))
+		b = wire.PutVarint(b, 0x38, uint64(m.Level))
 	}
 	if m.I8 != 0 {
-		b = wire.AppendVarint(append(b, 0x40), uint64(m.I8))
+		b = wire.PutVarint(b, 0x40, uint64(m.I8))
 	}
 	if m.I32 != 0 {
-		b = wire.AppendVarint(append(b, 0x48), uint64(m.I32))
+		b = wire.PutVarint(b, 0x48, uint64(m.I32))
 	}
 	if m.Int != 0 {
-		b = wire.AppendVarint(append(b, 0x50), uint64(m.Int))
+		b = wire.PutVarint(b, 0x50, uint64(m.Int))
 	}
 	if m.U8 != 0 {
-		b = wire.AppendVarint(append(b, 0x58), uint64(m.U8))
+		b = wire.PutVarint(b, 0x58, uint64(m.U8))
 	}
 	if m.U16 != 0 {
-		b = wire.AppendVarint(append(b, 0x60), uint64(m.U16))
+		b = wire.PutVarint(b, 0x60, uint64(m.U16))
 	}
 	if m.U32 != 0 {
-		b = wire.AppendVarint(append(b, 0x68), uint64(m.U32))
+		b = wire.PutVarint(b, 0x68, uint64(m.U32))
 	}
 	if m.U64 != 0 {
-		b = wire.AppendVarint(append(b, 0x70), m.U64)
+		b = wire.PutVarint(b, 0x70, m.U64)
 	}
 	if m.Uint != 0 {
-		b = wire.AppendVarint(append(b, 0x78), uint64(m.Uint))
+		b = wire.PutVarint(b, 0x78, uint64(m.Uint))
 	}
 	if v := math.Float32bits(m.F32); v != 0 {
 		b = wire.AppendFixed32(append(b, 0x85, 0x1), v)
@@ -1012,7 +701,7 @@ func troupeAppendSheet(b []byte, m *Sheet, depth int) []byte {
 				elem := m.Bag[key]
 				entry := len(b) + 2
 				b = append(b, 0xba, 0x1, 0)
-				b = wire.AppendVarint(append(b, 0x8), uint64(key))
+				b = wire.PutVarint(b, 0x8, uint64(key))
 				if depth+1 >= wire.MaxDepth {
 					b = wire.AppendRefused(b, 2)
 				} else {
@@ -1039,8 +728,8 @@ func troupeAppendSheet(b []byte, m *Sheet, depth int) []byte {
 				elem := m.Friends[key]
 				entry := len(b) + 2
 				b = append(b, 0xc2, 0x1, 0)
-				b = wire.AppendString(append(b, 0xa), key)
-				b = wire.AppendVarint(append(b, 0x10), uint64(elem))
+				b = wire.PutString(b, 0xa, key)
+				b = wire.PutVarint(b, 0x10, uint64(elem))
 				b = wire.Close(b, entry)
 			}
 		}
@@ -1077,455 +766,214 @@ func troupeParseSheet(b []byte, m *Sheet, depth int) error {
 		return wire.ErrDepth
 	}
 	var filled19 int
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Sheet.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		case 0x10: // Gold
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Sheet.Gold", wire.Error(n))
-			}
 			m.Gold = int64(v)
-			b = b[n:]
 		case 0x19: // Rating
-			v, n := wire.Fixed64(b)
-			if n < 0 {
-				return wire.InField("Sheet.Rating", wire.Error(n))
-			}
-			m.Rating = math.Float64frombits(v)
-			b = b[n:]
+			m.Rating, i = wire.Float64At(b, i)
 		case 0x22: // Created
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Sheet.Created", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				v, err := wire.Time(content, m.Created)
+				if err != nil {
+					return wire.InField("Sheet.Created", err)
+				}
+				m.Created = v
 			}
-			v, err := wire.Time(content, m.Created)
-			if err != nil {
-				return wire.InField("Sheet.Created", err)
-			}
-			m.Created = v
-			b = b[n:]
 		case 0x2a: // Played
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Sheet.Played", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				v, err := wire.Duration(content, m.Played)
+				if err != nil {
+					return wire.InField("Sheet.Played", err)
+				}
+				m.Played = v
 			}
-			v, err := wire.Duration(content, m.Played)
-			if err != nil {
-				return wire.InField("Sheet.Played", err)
-			}
-			m.Played = v
-			b = b[n:]
 		case 0x30: // Banned
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Sheet.Banned", wire.Error(n))
-			}
 			m.Banned = v != 0
-			b = b[n:]
 		case 0x38: // Level
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Sheet.Level", wire.Error(n))
-			}
-			if int64(int16(v)) != int64(v) {
-				return wire.InField("Sheet.Level", wire.ErrRange)
-			}
 			m.Level = int16(v)
-			b = b[n:]
+			if uint64(m.Level) != v {
+				i = wire.BadRange
+			}
 		case 0x40: // I8
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Sheet.I8", wire.Error(n))
-			}
-			if int64(int8(v)) != int64(v) {
-				return wire.InField("Sheet.I8", wire.ErrRange)
-			}
 			m.I8 = int8(v)
-			b = b[n:]
+			if uint64(m.I8) != v {
+				i = wire.BadRange
+			}
 		case 0x48: // I32
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Sheet.I32", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Sheet.I32", wire.ErrRange)
-			}
 			m.I32 = int32(v)
-			b = b[n:]
+			if uint64(m.I32) != v {
+				i = wire.BadRange
+			}
 		case 0x50: // Int
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Sheet.Int", wire.Error(n))
-			}
-			if int64(int(v)) != int64(v) {
-				return wire.InField("Sheet.Int", wire.ErrRange)
-			}
 			m.Int = int(v)
-			b = b[n:]
+			if uint64(m.Int) != v {
+				i = wire.BadRange
+			}
 		case 0x58: // U8
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Sheet.U8", wire.Error(n))
-			}
-			if uint64(uint8(v)) != v {
-				return wire.InField("Sheet.U8", wire.ErrRange)
-			}
 			m.U8 = uint8(v)
-			b = b[n:]
+			if uint64(m.U8) != v {
+				i = wire.BadRange
+			}
 		case 0x60: // U16
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Sheet.U16", wire.Error(n))
-			}
-			if uint64(uint16(v)) != v {
-				return wire.InField("Sheet.U16", wire.ErrRange)
-			}
 			m.U16 = uint16(v)
-			b = b[n:]
+			if uint64(m.U16) != v {
+				i = wire.BadRange
+			}
 		case 0x68: // U32
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Sheet.U32", wire.Error(n))
-			}
-			if uint64(uint32(v)) != v {
-				return wire.InField("Sheet.U32", wire.ErrRange)
-			}
 			m.U32 = uint32(v)
-			b = b[n:]
+			if uint64(m.U32) != v {
+				i = wire.BadRange
+			}
 		case 0x70: // U64
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Sheet.U64", wire.Error(n))
-			}
 			m.U64 = v
-			b = b[n:]
 		case 0x78: // Uint
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Sheet.Uint", wire.Error(n))
-			}
-			if uint64(uint(v)) != v {
-				return wire.InField("Sheet.Uint", wire.ErrRange)
-			}
 			m.Uint = uint(v)
-			b = b[n:]
+			if uint64(m.Uint) != v {
+				i = wire.BadRange
+			}
 		case 0x85: // F32
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("Sheet.F32", wire.Error(n))
-			}
-			m.F32 = math.Float32frombits(v)
-			b = b[n:]
+			m.F32, i = wire.Float32At(b, i)
 		case 0x8a: // Local
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Sheet.Local", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				v, err := wire.Time(content, m.Local)
+				if err != nil {
+					return wire.InField("Sheet.Local", err)
+				}
+				m.Local = v
 			}
-			v, err := wire.Time(content, m.Local)
-			if err != nil {
-				return wire.InField("Sheet.Local", err)
-			}
-			m.Local = v
-			b = b[n:]
 		case 0x92: // Secret
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Sheet.Secret", wire.Error(n))
-			}
-			m.Secret = wire.Clone(content)
-			b = b[n:]
+			m.Secret, i = wire.CloneAt(b, i)
 		case 0x9a: // Slots, packed
-			packed, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Sheet.Slots", wire.Error(size))
-			}
-			for len(packed) > 0 {
+			packed, next := wire.BytesAt(b, i)
+			for b, i := packed, 0; i < len(b); {
 				if filled19 == len(m.Slots) {
 					return wire.InField("Sheet.Slots", wire.ErrLength)
 				}
+				v, next := wire.VarintAt(b, i)
+				i = next
+				m.Slots[filled19] = int16(v)
+				if uint64(m.Slots[filled19]) != v {
+					i = wire.BadRange
+				}
+				if i < 0 {
+					return wire.InField("Sheet.Slots", wire.Error(i))
+				}
 				filled19++
-				var v uint64
-				if len(packed) > 0 && packed[0] < 0x80 {
-					v, n = uint64(packed[0]), 1
-				} else if v, n = wire.Varint(packed); n < 0 {
-					return wire.InField("Sheet.Slots", wire.Error(n))
-				}
-				if int64(int16(v)) != int64(v) {
-					return wire.InField("Sheet.Slots", wire.ErrRange)
-				}
-				m.Slots[filled19-1] = int16(v)
-				packed = packed[n:]
 			}
-			b = b[size:]
+			i = next
 		case 0x98: // Slots
 			if filled19 == len(m.Slots) {
 				return wire.InField("Sheet.Slots", wire.ErrLength)
 			}
 			filled19++
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Sheet.Slots", wire.Error(n))
-			}
-			if int64(int16(v)) != int64(v) {
-				return wire.InField("Sheet.Slots", wire.ErrRange)
-			}
 			m.Slots[filled19-1] = int16(v)
-			b = b[n:]
+			if uint64(m.Slots[filled19-1]) != v {
+				i = wire.BadRange
+			}
 		case 0xa2: // Titles
-			if len(m.Titles) == cap(m.Titles) {
-				m.Titles = slices.Grow(m.Titles, wire.CountFields(whole, tag))
-			}
-			m.Titles = append(m.Titles, "")
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Sheet.Titles", wire.Error(n))
-			}
-			m.Titles[len(m.Titles)-1] = v
-			b = b[n:]
+			m.Titles, i = wire.Strings(m.Titles, b, i, tag)
 		case 0xaa: // None
-			if len(m.None) == cap(m.None) {
-				m.None = slices.Grow(m.None, wire.CountFields(whole, tag))
-			}
-			m.None = append(m.None, "")
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Sheet.None", wire.Error(n))
-			}
-			m.None[len(m.None)-1] = v
-			b = b[n:]
+			m.None, i = wire.Strings(m.None, b, i, tag)
 		case 0xb2: // Empty
-			if len(m.Empty) == cap(m.Empty) {
-				m.Empty = slices.Grow(m.Empty, wire.CountFields(whole, tag))
-			}
-			m.Empty = append(m.Empty, "")
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Sheet.Empty", wire.Error(n))
-			}
-			m.Empty[len(m.Empty)-1] = v
-			b = b[n:]
+			m.Empty, i = wire.Strings(m.Empty, b, i, tag)
 		case 0xba: // Bag
-			entry, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Sheet.Bag", wire.Error(size))
+			entry, next := wire.BytesAt(b, i)
+			if next < 0 {
+				return wire.InField("Sheet.Bag", wire.Error(next))
 			}
 			if depth >= wire.MaxDepth {
 				return wire.InField("Sheet.Bag", wire.ErrDepth)
 			}
-			b = b[size:]
 			var key int32
 			var elem Item
-			for len(entry) > 0 {
-				tag, n := wire.Tag(entry)
-				if n < 0 {
-					return wire.InField("Sheet.Bag", wire.Error(n))
-				}
-				entry = entry[n:]
+			for b, i := entry, 0; i < len(b); {
+				tag, v, next := wire.Next(b, i)
+				i = next
 				switch tag {
 				case 0x8:
-					var v uint64
-					if len(entry) > 0 && entry[0] < 0x80 {
-						v, n = uint64(entry[0]), 1
-					} else if v, n = wire.Varint(entry); n < 0 {
-						return wire.InField("Sheet.Bag", wire.Error(n))
-					}
-					if int64(int32(v)) != int64(v) {
-						return wire.InField("Sheet.Bag", wire.ErrRange)
-					}
 					key = int32(v)
-					entry = entry[n:]
+					if uint64(key) != v {
+						i = wire.BadRange
+					}
 				case 0x12:
-					content, n := wire.Bytes(entry)
-					if n < 0 {
-						return wire.InField("Sheet.Bag", wire.Error(n))
+					content, next := wire.BytesAt(b, i)
+					if i = next; i >= 0 {
+						if err := troupeParseItem(content, &elem, depth+2); err != nil {
+							return wire.InField("Sheet.Bag", err)
+						}
 					}
-					if err := troupeParseItem(content, &elem, depth+2); err != nil {
-						return wire.InField("Sheet.Bag", err)
-					}
-					entry = entry[n:]
 				default:
-					if tag>>3 <= 2 {
-						return wire.InField("Sheet.Bag", wire.WrongType(tag))
-					}
-					n = wire.Skip(entry, tag)
-					if n < 0 {
-						return wire.InField("Sheet.Bag", wire.Error(n))
-					}
-					entry = entry[n:]
+					i = wire.SkipAt(b, i, tag, 2)
+				}
+				if i < 0 {
+					return wire.InField("Sheet.Bag", wire.Cause(tag, i))
 				}
 			}
+			i = next
 			if m.Bag == nil {
 				m.Bag = make(map[int32]Item)
 			}
 			m.Bag[key] = elem
 		case 0xc2: // Friends
-			entry, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Sheet.Friends", wire.Error(size))
+			entry, next := wire.BytesAt(b, i)
+			if next < 0 {
+				return wire.InField("Sheet.Friends", wire.Error(next))
 			}
 			if depth >= wire.MaxDepth {
 				return wire.InField("Sheet.Friends", wire.ErrDepth)
 			}
-			b = b[size:]
 			var key string
 			var elem int64
-			for len(entry) > 0 {
-				tag, n := wire.Tag(entry)
-				if n < 0 {
-					return wire.InField("Sheet.Friends", wire.Error(n))
-				}
-				entry = entry[n:]
+			for b, i := entry, 0; i < len(b); {
+				tag, v, next := wire.Next(b, i)
+				i = next
 				switch tag {
 				case 0xa:
-					v, n := wire.String(entry)
-					if n < 0 {
-						return wire.InField("Sheet.Friends", wire.Error(n))
-					}
-					key = v
-					entry = entry[n:]
+					key, i = wire.StringAt(b, i)
 				case 0x10:
-					var v uint64
-					if len(entry) > 0 && entry[0] < 0x80 {
-						v, n = uint64(entry[0]), 1
-					} else if v, n = wire.Varint(entry); n < 0 {
-						return wire.InField("Sheet.Friends", wire.Error(n))
-					}
 					elem = int64(v)
-					entry = entry[n:]
 				default:
-					if tag>>3 <= 2 {
-						return wire.InField("Sheet.Friends", wire.WrongType(tag))
-					}
-					n = wire.Skip(entry, tag)
-					if n < 0 {
-						return wire.InField("Sheet.Friends", wire.Error(n))
-					}
-					entry = entry[n:]
+					i = wire.SkipAt(b, i, tag, 2)
+				}
+				if i < 0 {
+					return wire.InField("Sheet.Friends", wire.Cause(tag, i))
 				}
 			}
+			i = next
 			if m.Friends == nil {
 				m.Friends = make(map[string]int64)
 			}
 			m.Friends[key] = elem
 		case 0xca: // Best
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Sheet.Best", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if m.Best == nil {
+					m.Best = new(Item)
+				}
+				if err := troupeParseItem(content, m.Best, depth+1); err != nil {
+					return wire.InField("Sheet.Best", err)
+				}
 			}
-			if m.Best == nil {
-				m.Best = new(Item)
-			}
-			if err := troupeParseItem(content, m.Best, depth+1); err != nil {
-				return wire.InField("Sheet.Best", err)
-			}
-			b = b[n:]
 		case 0xd2: // Home
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Sheet.Home", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseStruct(content, &m.Home, depth+1); err != nil {
+					return wire.InField("Sheet.Home", err)
+				}
 			}
-			if err := troupeParseStruct(content, &m.Home, depth+1); err != nil {
-				return wire.InField("Sheet.Home", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Sheet.Name", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Sheet.Gold", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Sheet.Rating", wire.WrongType(tag))
-			case 4:
-				return wire.InField("Sheet.Created", wire.WrongType(tag))
-			case 5:
-				return wire.InField("Sheet.Played", wire.WrongType(tag))
-			case 6:
-				return wire.InField("Sheet.Banned", wire.WrongType(tag))
-			case 7:
-				return wire.InField("Sheet.Level", wire.WrongType(tag))
-			case 8:
-				return wire.InField("Sheet.I8", wire.WrongType(tag))
-			case 9:
-				return wire.InField("Sheet.I32", wire.WrongType(tag))
-			case 10:
-				return wire.InField("Sheet.Int", wire.WrongType(tag))
-			case 11:
-				return wire.InField("Sheet.U8", wire.WrongType(tag))
-			case 12:
-				return wire.InField("Sheet.U16", wire.WrongType(tag))
-			case 13:
-				return wire.InField("Sheet.U32", wire.WrongType(tag))
-			case 14:
-				return wire.InField("Sheet.U64", wire.WrongType(tag))
-			case 15:
-				return wire.InField("Sheet.Uint", wire.WrongType(tag))
-			case 16:
-				return wire.InField("Sheet.F32", wire.WrongType(tag))
-			case 17:
-				return wire.InField("Sheet.Local", wire.WrongType(tag))
-			case 18:
-				return wire.InField("Sheet.Secret", wire.WrongType(tag))
-			case 19:
-				return wire.InField("Sheet.Slots", wire.WrongType(tag))
-			case 20:
-				return wire.InField("Sheet.Titles", wire.WrongType(tag))
-			case 21:
-				return wire.InField("Sheet.None", wire.WrongType(tag))
-			case 22:
-				return wire.InField("Sheet.Empty", wire.WrongType(tag))
-			case 23:
-				return wire.InField("Sheet.Bag", wire.WrongType(tag))
-			case 24:
-				return wire.InField("Sheet.Friends", wire.WrongType(tag))
-			case 25:
-				return wire.InField("Sheet.Best", wire.WrongType(tag))
-			case 26:
-				return wire.InField("Sheet.Home", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 26)
+		}
+		if i < 0 {
+			return wire.Refused("Sheet 1:Name 2:Gold 3:Rating 4:Created 5:Played 6:Banned 7:Level 8:I8 9:I32 10:Int 11:U8 12:U16 13:U32 14:U64 15:Uint 16:F32 17:Local 18:Secret 19:Slots 20:Titles 21:None 22:Empty 23:Bag 24:Friends 25:Best 26:Home", tag, i)
 		}
 	}
 	return nil
@@ -1536,10 +984,10 @@ func troupeAppendStruct(b []byte, m *struct {
 	Y float32
 }, _ int) []byte {
 	if v := math.Float32bits(m.X); v != 0 {
-		b = wire.AppendFixed32(append(b, 0xd), v)
+		b = wire.PutFixed32(b, 0xd, v)
 	}
 	if v := math.Float32bits(m.Y); v != 0 {
-		b = wire.AppendFixed32(append(b, 0x15), v)
+		b = wire.PutFixed32(b, 0x15, v)
 	}
 	return b
 }
@@ -1551,40 +999,19 @@ func troupeParseStruct(b []byte, m *struct {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xd: // X
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("Struct.X", wire.Error(n))
-			}
-			m.X = math.Float32frombits(v)
-			b = b[n:]
+			m.X, i = wire.Float32At(b, i)
 		case 0x15: // Y
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("Struct.Y", wire.Error(n))
-			}
-			m.Y = math.Float32frombits(v)
-			b = b[n:]
+			m.Y, i = wire.Float32At(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Struct.X", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Struct.Y", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("Struct 1:X 2:Y", tag, i)
 		}
 	}
 	return nil

@@ -8,7 +8,9 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/gatewire"
 	"github.com/troupe-go/troupe/matchmaking"
+	"github.com/troupe-go/troupe/matchmaking/matchmakingwire"
 	"github.com/troupe-go/troupe/wire"
 )
 
@@ -85,13 +87,13 @@ func (r InboxRef) WithdrawReceive(text string) int {
 //
 // Mail returns the received mail.
 func (r InboxRef) Mail(ctx context.Context) ([]string, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &inboxMail, inboxMailArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &inboxMail, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendMail sends a one-way message to Inbox.Mail without waiting.
 func (r InboxRef) SendMail() error {
-	return troupe.Post(r.Handle, &inboxMail, inboxMailArgs{})
+	return troupe.Post(r.Handle, &inboxMail, wire.Empty{})
 }
 
 // InboxLater schedules durable messages for a future time.
@@ -128,10 +130,7 @@ type inboxWriteArgs struct {
 	Text string `troupe:"2"`
 }
 
-type inboxWriteReply struct {
-}
-
-var inboxWrite = troupe.Method[inboxWriteArgs, inboxWriteReply]{
+var inboxWrite = troupe.Method[inboxWriteArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Write",
 		Number:   1,
@@ -141,11 +140,11 @@ var inboxWrite = troupe.Method[inboxWriteArgs, inboxWriteReply]{
 	Invoke:      inboxInvokeWrite,
 	AppendArgs:  inboxWriteAppendArgs,
 	ParseArgs:   inboxWriteParseArgs,
-	AppendReply: inboxWriteAppendReply,
-	ParseReply:  inboxWriteParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func inboxInvokeWrite(ctx context.Context, self any, args *inboxWriteArgs, _ *inboxWriteReply) (err error) {
+func inboxInvokeWrite(ctx context.Context, self any, args *inboxWriteArgs, _ *wire.Empty) (err error) {
 	err = self.(inboxHandlers).Write(ctx, args.To, args.Text)
 	return err
 }
@@ -154,10 +153,7 @@ type inboxReceiveArgs struct {
 	Text string `troupe:"1"`
 }
 
-type inboxReceiveReply struct {
-}
-
-var inboxReceive = troupe.Method[inboxReceiveArgs, inboxReceiveReply]{
+var inboxReceive = troupe.Method[inboxReceiveArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Receive",
 		Number:   2,
@@ -168,36 +164,33 @@ var inboxReceive = troupe.Method[inboxReceiveArgs, inboxReceiveReply]{
 	Invoke:      inboxInvokeReceive,
 	AppendArgs:  inboxReceiveAppendArgs,
 	ParseArgs:   inboxReceiveParseArgs,
-	AppendReply: inboxReceiveAppendReply,
-	ParseReply:  inboxReceiveParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func inboxInvokeReceive(ctx context.Context, self any, args *inboxReceiveArgs, _ *inboxReceiveReply) (err error) {
+func inboxInvokeReceive(ctx context.Context, self any, args *inboxReceiveArgs, _ *wire.Empty) (err error) {
 	err = self.(inboxHandlers).Receive(ctx, args.Text)
 	return err
-}
-
-type inboxMailArgs struct {
 }
 
 type inboxMailReply struct {
 	R0 []string `troupe:"1"`
 }
 
-var inboxMail = troupe.Method[inboxMailArgs, inboxMailReply]{
+var inboxMail = troupe.Method[wire.Empty, inboxMailReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Mail",
 		Number: 3,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      inboxInvokeMail,
-	AppendArgs:  inboxMailAppendArgs,
-	ParseArgs:   inboxMailParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: inboxMailAppendReply,
 	ParseReply:  inboxMailParseReply,
 }
 
-func inboxInvokeMail(ctx context.Context, self any, _ *inboxMailArgs, reply *inboxMailReply) (err error) {
+func inboxInvokeMail(ctx context.Context, self any, _ *wire.Empty, reply *inboxMailReply) (err error) {
 	reply.R0, err = self.(inboxHandlers).Mail(ctx)
 	return err
 }
@@ -257,26 +250,26 @@ func (r PlayerRef) SendInvite(room string) error {
 //
 // Back ends the computer's moves for a player who has missed two turns.
 func (r PlayerRef) Back(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerBack, playerBackArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerBack, wire.Empty{})
 	return err
 }
 
 // SendBack sends a one-way message to Player.Back without waiting.
 func (r PlayerRef) SendBack() error {
-	return troupe.Post(r.Handle, &playerBack, playerBackArgs{})
+	return troupe.Post(r.Handle, &playerBack, wire.Empty{})
 }
 
 // Leave calls the handler Player.Leave and waits for its reply.
 //
 // Leave leaves the room. In a running game, the computer takes the seat.
 func (r PlayerRef) Leave(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerLeave, playerLeaveArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerLeave, wire.Empty{})
 	return err
 }
 
 // SendLeave sends a one-way message to Player.Leave without waiting.
 func (r PlayerRef) SendLeave() error {
-	return troupe.Post(r.Handle, &playerLeave, playerLeaveArgs{})
+	return troupe.Post(r.Handle, &playerLeave, wire.Empty{})
 }
 
 // Pick calls the handler Player.Pick and waits for its reply.
@@ -310,13 +303,13 @@ func (r PlayerRef) SendPay(room string, points int32) error {
 //
 // Ranking returns the best players and the player's own place.
 func (r PlayerRef) Ranking(ctx context.Context) (Ranking, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerRanking, playerRankingArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerRanking, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendRanking sends a one-way message to Player.Ranking without waiting.
 func (r PlayerRef) SendRanking() error {
-	return troupe.Post(r.Handle, &playerRanking, playerRankingArgs{})
+	return troupe.Post(r.Handle, &playerRanking, wire.Empty{})
 }
 
 // Rename calls the handler Player.Rename and waits for its reply.
@@ -362,13 +355,13 @@ func (r PlayerRef) SendPlay(name string) error {
 //
 // Cancel ends the search. If a match came first, it fails with matchmaking.ErrMatched, and the page shows that game.
 func (r PlayerRef) Cancel(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerCancel, playerCancelArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerCancel, wire.Empty{})
 	return err
 }
 
 // SendCancel sends a one-way message to Player.Cancel without waiting.
 func (r PlayerRef) SendCancel() error {
-	return troupe.Post(r.Handle, &playerCancel, playerCancelArgs{})
+	return troupe.Post(r.Handle, &playerCancel, wire.Empty{})
 }
 
 // Matchmaking calls the handler Player.Matchmaking and waits for its reply.
@@ -388,13 +381,13 @@ func (r PlayerRef) SendMatchmaking(e matchmaking.Event) error {
 //
 // Import submits the player's earlier points, once.
 func (r PlayerRef) Import(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerImport, playerImportArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerImport, wire.Empty{})
 	return err
 }
 
 // SendImport sends a one-way message to Player.Import without waiting.
 func (r PlayerRef) SendImport() error {
-	return troupe.Post(r.Handle, &playerImport, playerImportArgs{})
+	return troupe.Post(r.Handle, &playerImport, wire.Empty{})
 }
 
 // playerHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -428,10 +421,7 @@ type playerSessionArgs struct {
 	E gate.SessionEvent `troupe:"1"`
 }
 
-type playerSessionReply struct {
-}
-
-var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
+var playerSession = troupe.Method[playerSessionArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Session",
 		Number:   1,
@@ -441,11 +431,11 @@ var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
 	Invoke:      playerInvokeSession,
 	AppendArgs:  playerSessionAppendArgs,
 	ParseArgs:   playerSessionParseArgs,
-	AppendReply: playerSessionAppendReply,
-	ParseReply:  playerSessionParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *playerSessionReply) (err error) {
+func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Session(ctx, args.E)
 	return err
 }
@@ -454,10 +444,7 @@ type playerInviteArgs struct {
 	Room string `troupe:"1"`
 }
 
-type playerInviteReply struct {
-}
-
-var playerInvite = troupe.Method[playerInviteArgs, playerInviteReply]{
+var playerInvite = troupe.Method[playerInviteArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Invite",
 		Number:   5,
@@ -467,59 +454,47 @@ var playerInvite = troupe.Method[playerInviteArgs, playerInviteReply]{
 	Invoke:      playerInvokeInvite,
 	AppendArgs:  playerInviteAppendArgs,
 	ParseArgs:   playerInviteParseArgs,
-	AppendReply: playerInviteAppendReply,
-	ParseReply:  playerInviteParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeInvite(ctx context.Context, self any, args *playerInviteArgs, _ *playerInviteReply) (err error) {
+func playerInvokeInvite(ctx context.Context, self any, args *playerInviteArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Invite(ctx, args.Room)
 	return err
 }
 
-type playerBackArgs struct {
-}
-
-type playerBackReply struct {
-}
-
-var playerBack = troupe.Method[playerBackArgs, playerBackReply]{
+var playerBack = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Back",
 		Number: 3,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeBack,
-	AppendArgs:  playerBackAppendArgs,
-	ParseArgs:   playerBackParseArgs,
-	AppendReply: playerBackAppendReply,
-	ParseReply:  playerBackParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeBack(ctx context.Context, self any, _ *playerBackArgs, _ *playerBackReply) (err error) {
+func playerInvokeBack(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Back(ctx)
 	return err
 }
 
-type playerLeaveArgs struct {
-}
-
-type playerLeaveReply struct {
-}
-
-var playerLeave = troupe.Method[playerLeaveArgs, playerLeaveReply]{
+var playerLeave = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Leave",
 		Number: 4,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeLeave,
-	AppendArgs:  playerLeaveAppendArgs,
-	ParseArgs:   playerLeaveParseArgs,
-	AppendReply: playerLeaveAppendReply,
-	ParseReply:  playerLeaveParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeLeave(ctx context.Context, self any, _ *playerLeaveArgs, _ *playerLeaveReply) (err error) {
+func playerInvokeLeave(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Leave(ctx)
 	return err
 }
@@ -529,10 +504,7 @@ type playerPickArgs struct {
 	Colour int32 `troupe:"2"`
 }
 
-type playerPickReply struct {
-}
-
-var playerPick = troupe.Method[playerPickArgs, playerPickReply]{
+var playerPick = troupe.Method[playerPickArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Pick",
 		Number:   6,
@@ -542,11 +514,11 @@ var playerPick = troupe.Method[playerPickArgs, playerPickReply]{
 	Invoke:      playerInvokePick,
 	AppendArgs:  playerPickAppendArgs,
 	ParseArgs:   playerPickParseArgs,
-	AppendReply: playerPickAppendReply,
-	ParseReply:  playerPickParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokePick(ctx context.Context, self any, args *playerPickArgs, _ *playerPickReply) (err error) {
+func playerInvokePick(ctx context.Context, self any, args *playerPickArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Pick(ctx, args.Move, args.Colour)
 	return err
 }
@@ -556,10 +528,7 @@ type playerPayArgs struct {
 	Points int32  `troupe:"2"`
 }
 
-type playerPayReply struct {
-}
-
-var playerPay = troupe.Method[playerPayArgs, playerPayReply]{
+var playerPay = troupe.Method[playerPayArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Pay",
 		Number:   7,
@@ -569,36 +538,33 @@ var playerPay = troupe.Method[playerPayArgs, playerPayReply]{
 	Invoke:      playerInvokePay,
 	AppendArgs:  playerPayAppendArgs,
 	ParseArgs:   playerPayParseArgs,
-	AppendReply: playerPayAppendReply,
-	ParseReply:  playerPayParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokePay(ctx context.Context, self any, args *playerPayArgs, _ *playerPayReply) (err error) {
+func playerInvokePay(ctx context.Context, self any, args *playerPayArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Pay(ctx, args.Room, args.Points)
 	return err
-}
-
-type playerRankingArgs struct {
 }
 
 type playerRankingReply struct {
 	R0 Ranking `troupe:"1"`
 }
 
-var playerRanking = troupe.Method[playerRankingArgs, playerRankingReply]{
+var playerRanking = troupe.Method[wire.Empty, playerRankingReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Ranking",
 		Number: 8,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeRanking,
-	AppendArgs:  playerRankingAppendArgs,
-	ParseArgs:   playerRankingParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerRankingAppendReply,
 	ParseReply:  playerRankingParseReply,
 }
 
-func playerInvokeRanking(ctx context.Context, self any, _ *playerRankingArgs, reply *playerRankingReply) (err error) {
+func playerInvokeRanking(ctx context.Context, self any, _ *wire.Empty, reply *playerRankingReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Ranking(ctx)
 	return err
 }
@@ -608,10 +574,7 @@ type playerRenameArgs struct {
 	Name   string `troupe:"2"`
 }
 
-type playerRenameReply struct {
-}
-
-var playerRename = troupe.Method[playerRenameArgs, playerRenameReply]{
+var playerRename = troupe.Method[playerRenameArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Rename",
 		Number:   9,
@@ -622,11 +585,11 @@ var playerRename = troupe.Method[playerRenameArgs, playerRenameReply]{
 	Invoke:      playerInvokeRename,
 	AppendArgs:  playerRenameAppendArgs,
 	ParseArgs:   playerRenameParseArgs,
-	AppendReply: playerRenameAppendReply,
-	ParseReply:  playerRenameParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeRename(ctx context.Context, self any, args *playerRenameArgs, _ *playerRenameReply) (err error) {
+func playerInvokeRename(ctx context.Context, self any, args *playerRenameArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Rename(ctx, args.Player, args.Name)
 	return err
 }
@@ -635,10 +598,7 @@ type playerRenamedArgs struct {
 	Name string `troupe:"1"`
 }
 
-type playerRenamedReply struct {
-}
-
-var playerRenamed = troupe.Method[playerRenamedArgs, playerRenamedReply]{
+var playerRenamed = troupe.Method[playerRenamedArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Renamed",
 		Number:   10,
@@ -648,11 +608,11 @@ var playerRenamed = troupe.Method[playerRenamedArgs, playerRenamedReply]{
 	Invoke:      playerInvokeRenamed,
 	AppendArgs:  playerRenamedAppendArgs,
 	ParseArgs:   playerRenamedParseArgs,
-	AppendReply: playerRenamedAppendReply,
-	ParseReply:  playerRenamedParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeRenamed(ctx context.Context, self any, args *playerRenamedArgs, _ *playerRenamedReply) (err error) {
+func playerInvokeRenamed(ctx context.Context, self any, args *playerRenamedArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Renamed(ctx, args.Name)
 	return err
 }
@@ -661,10 +621,7 @@ type playerPlayArgs struct {
 	Name string `troupe:"1"`
 }
 
-type playerPlayReply struct {
-}
-
-var playerPlay = troupe.Method[playerPlayArgs, playerPlayReply]{
+var playerPlay = troupe.Method[playerPlayArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Play",
 		Number:   2,
@@ -674,35 +631,29 @@ var playerPlay = troupe.Method[playerPlayArgs, playerPlayReply]{
 	Invoke:      playerInvokePlay,
 	AppendArgs:  playerPlayAppendArgs,
 	ParseArgs:   playerPlayParseArgs,
-	AppendReply: playerPlayAppendReply,
-	ParseReply:  playerPlayParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokePlay(ctx context.Context, self any, args *playerPlayArgs, _ *playerPlayReply) (err error) {
+func playerInvokePlay(ctx context.Context, self any, args *playerPlayArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Play(ctx, args.Name)
 	return err
 }
 
-type playerCancelArgs struct {
-}
-
-type playerCancelReply struct {
-}
-
-var playerCancel = troupe.Method[playerCancelArgs, playerCancelReply]{
+var playerCancel = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Cancel",
 		Number: 11,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeCancel,
-	AppendArgs:  playerCancelAppendArgs,
-	ParseArgs:   playerCancelParseArgs,
-	AppendReply: playerCancelAppendReply,
-	ParseReply:  playerCancelParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeCancel(ctx context.Context, self any, _ *playerCancelArgs, _ *playerCancelReply) (err error) {
+func playerInvokeCancel(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Cancel(ctx)
 	return err
 }
@@ -711,10 +662,7 @@ type playerMatchmakingArgs struct {
 	E matchmaking.Event `troupe:"1"`
 }
 
-type playerMatchmakingReply struct {
-}
-
-var playerMatchmaking = troupe.Method[playerMatchmakingArgs, playerMatchmakingReply]{
+var playerMatchmaking = troupe.Method[playerMatchmakingArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Matchmaking",
 		Number:   12,
@@ -724,35 +672,29 @@ var playerMatchmaking = troupe.Method[playerMatchmakingArgs, playerMatchmakingRe
 	Invoke:      playerInvokeMatchmaking,
 	AppendArgs:  playerMatchmakingAppendArgs,
 	ParseArgs:   playerMatchmakingParseArgs,
-	AppendReply: playerMatchmakingAppendReply,
-	ParseReply:  playerMatchmakingParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeMatchmaking(ctx context.Context, self any, args *playerMatchmakingArgs, _ *playerMatchmakingReply) (err error) {
+func playerInvokeMatchmaking(ctx context.Context, self any, args *playerMatchmakingArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Matchmaking(ctx, args.E)
 	return err
 }
 
-type playerImportArgs struct {
-}
-
-type playerImportReply struct {
-}
-
-var playerImport = troupe.Method[playerImportArgs, playerImportReply]{
+var playerImport = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Import",
 		Number: 13,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      playerInvokeImport,
-	AppendArgs:  playerImportAppendArgs,
-	ParseArgs:   playerImportParseArgs,
-	AppendReply: playerImportAppendReply,
-	ParseReply:  playerImportParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeImport(ctx context.Context, self any, _ *playerImportArgs, _ *playerImportReply) (err error) {
+func playerInvokeImport(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Import(ctx)
 	return err
 }
@@ -786,13 +728,13 @@ func (r RoomRef) With(ctx context.Context) RoomRef {
 //
 // Wake activates the room, which starts its timer.
 func (r RoomRef) Wake(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &roomWake, roomWakeArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &roomWake, wire.Empty{})
 	return err
 }
 
 // SendWake sends a one-way message to Room.Wake without waiting.
 func (r RoomRef) SendWake() error {
-	return troupe.Post(r.Handle, &roomWake, roomWakeArgs{})
+	return troupe.Post(r.Handle, &roomWake, wire.Empty{})
 }
 
 // Open calls the handler Room.Open and waits for its reply.
@@ -895,26 +837,20 @@ var roomMethods = []troupe.AnyMethod{&roomWake, &roomOpen, &roomLook, &roomLeave
 // TroupeMethods implements troupe.Dispatcher.
 func (*Room) TroupeMethods() []troupe.AnyMethod { return roomMethods }
 
-type roomWakeArgs struct {
-}
-
-type roomWakeReply struct {
-}
-
-var roomWake = troupe.Method[roomWakeArgs, roomWakeReply]{
+var roomWake = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Wake",
 		Number: 1,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      roomInvokeWake,
-	AppendArgs:  roomWakeAppendArgs,
-	ParseArgs:   roomWakeParseArgs,
-	AppendReply: roomWakeAppendReply,
-	ParseReply:  roomWakeParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func roomInvokeWake(ctx context.Context, self any, _ *roomWakeArgs, _ *roomWakeReply) (err error) {
+func roomInvokeWake(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(roomHandlers).Wake(ctx)
 	return err
 }
@@ -923,10 +859,7 @@ type roomOpenArgs struct {
 	Guests []Guest `troupe:"1"`
 }
 
-type roomOpenReply struct {
-}
-
-var roomOpen = troupe.Method[roomOpenArgs, roomOpenReply]{
+var roomOpen = troupe.Method[roomOpenArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Open",
 		Number:   2,
@@ -936,11 +869,11 @@ var roomOpen = troupe.Method[roomOpenArgs, roomOpenReply]{
 	Invoke:      roomInvokeOpen,
 	AppendArgs:  roomOpenAppendArgs,
 	ParseArgs:   roomOpenParseArgs,
-	AppendReply: roomOpenAppendReply,
-	ParseReply:  roomOpenParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func roomInvokeOpen(ctx context.Context, self any, args *roomOpenArgs, _ *roomOpenReply) (err error) {
+func roomInvokeOpen(ctx context.Context, self any, args *roomOpenArgs, _ *wire.Empty) (err error) {
 	err = self.(roomHandlers).Open(ctx, args.Guests)
 	return err
 }
@@ -950,10 +883,7 @@ type roomLookArgs struct {
 	Client gate.Viewer `troupe:"2"`
 }
 
-type roomLookReply struct {
-}
-
-var roomLook = troupe.Method[roomLookArgs, roomLookReply]{
+var roomLook = troupe.Method[roomLookArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Look",
 		Number:   3,
@@ -963,11 +893,11 @@ var roomLook = troupe.Method[roomLookArgs, roomLookReply]{
 	Invoke:      roomInvokeLook,
 	AppendArgs:  roomLookAppendArgs,
 	ParseArgs:   roomLookParseArgs,
-	AppendReply: roomLookAppendReply,
-	ParseReply:  roomLookParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func roomInvokeLook(ctx context.Context, self any, args *roomLookArgs, _ *roomLookReply) (err error) {
+func roomInvokeLook(ctx context.Context, self any, args *roomLookArgs, _ *wire.Empty) (err error) {
 	err = self.(roomHandlers).Look(ctx, args.Player, args.Client)
 	return err
 }
@@ -1003,10 +933,7 @@ type roomLeaveArgs struct {
 	Player string `troupe:"1"`
 }
 
-type roomLeaveReply struct {
-}
-
-var roomLeave = troupe.Method[roomLeaveArgs, roomLeaveReply]{
+var roomLeave = troupe.Method[roomLeaveArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Leave",
 		Number:   4,
@@ -1016,11 +943,11 @@ var roomLeave = troupe.Method[roomLeaveArgs, roomLeaveReply]{
 	Invoke:      roomInvokeLeave,
 	AppendArgs:  roomLeaveAppendArgs,
 	ParseArgs:   roomLeaveParseArgs,
-	AppendReply: roomLeaveAppendReply,
-	ParseReply:  roomLeaveParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func roomInvokeLeave(ctx context.Context, self any, args *roomLeaveArgs, _ *roomLeaveReply) (err error) {
+func roomInvokeLeave(ctx context.Context, self any, args *roomLeaveArgs, _ *wire.Empty) (err error) {
 	err = self.(roomHandlers).Leave(ctx, args.Player)
 	return err
 }
@@ -1029,10 +956,7 @@ type roomPaidArgs struct {
 	Player string `troupe:"1"`
 }
 
-type roomPaidReply struct {
-}
-
-var roomPaid = troupe.Method[roomPaidArgs, roomPaidReply]{
+var roomPaid = troupe.Method[roomPaidArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Paid",
 		Number:   5,
@@ -1042,11 +966,11 @@ var roomPaid = troupe.Method[roomPaidArgs, roomPaidReply]{
 	Invoke:      roomInvokePaid,
 	AppendArgs:  roomPaidAppendArgs,
 	ParseArgs:   roomPaidParseArgs,
-	AppendReply: roomPaidAppendReply,
-	ParseReply:  roomPaidParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func roomInvokePaid(ctx context.Context, self any, args *roomPaidArgs, _ *roomPaidReply) (err error) {
+func roomInvokePaid(ctx context.Context, self any, args *roomPaidArgs, _ *wire.Empty) (err error) {
 	err = self.(roomHandlers).Paid(ctx, args.Player)
 	return err
 }
@@ -1057,10 +981,7 @@ type roomPickArgs struct {
 	Colour int32  `troupe:"3"`
 }
 
-type roomPickReply struct {
-}
-
-var roomPick = troupe.Method[roomPickArgs, roomPickReply]{
+var roomPick = troupe.Method[roomPickArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Pick",
 		Number:   6,
@@ -1070,11 +991,11 @@ var roomPick = troupe.Method[roomPickArgs, roomPickReply]{
 	Invoke:      roomInvokePick,
 	AppendArgs:  roomPickAppendArgs,
 	ParseArgs:   roomPickParseArgs,
-	AppendReply: roomPickAppendReply,
-	ParseReply:  roomPickParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func roomInvokePick(ctx context.Context, self any, args *roomPickArgs, _ *roomPickReply) (err error) {
+func roomInvokePick(ctx context.Context, self any, args *roomPickArgs, _ *wire.Empty) (err error) {
 	err = self.(roomHandlers).Pick(ctx, args.Player, args.Move, args.Colour)
 	return err
 }
@@ -1146,29 +1067,6 @@ func inboxWriteParseArgs(b []byte, m *inboxWriteArgs) error {
 	return nil
 }
 
-func inboxWriteAppendReply(b []byte, _ *inboxWriteReply) []byte {
-	return b
-}
-
-func inboxWriteParseReply(b []byte, m *inboxWriteReply) error {
-	*m = inboxWriteReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("inboxWriteReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func inboxReceiveAppendArgs(b []byte, m *inboxReceiveArgs) []byte {
 	if m.Text != "" {
 		b = wire.PutString(b, 0xa, m.Text)
@@ -1192,52 +1090,6 @@ func inboxReceiveParseArgs(b []byte, m *inboxReceiveArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("inboxReceiveArgs 1:Text", tag, i)
-		}
-	}
-	return nil
-}
-
-func inboxReceiveAppendReply(b []byte, _ *inboxReceiveReply) []byte {
-	return b
-}
-
-func inboxReceiveParseReply(b []byte, m *inboxReceiveReply) error {
-	*m = inboxReceiveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("inboxReceiveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func inboxMailAppendArgs(b []byte, _ *inboxMailArgs) []byte {
-	return b
-}
-
-func inboxMailParseArgs(b []byte, m *inboxMailArgs) error {
-	*m = inboxMailArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("inboxMailArgs", tag, i)
 		}
 	}
 	return nil
@@ -1275,7 +1127,7 @@ func playerSessionAppendArgs(b []byte, m *playerSessionArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
-		b = troupeAppendgateSessionEvent(b, &m.E, 2)
+		b = gatewire.AppendSessionEvent(b, &m.E, 2)
 		b = wire.PutClose(b, start)
 	}
 	return b
@@ -1293,7 +1145,7 @@ func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
 		case 0xa: // E
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsegateSessionEvent(content, &m.E, 2); err != nil {
+				if err := gatewire.ParseSessionEvent(content, &m.E, 2); err != nil {
 					return wire.InField("playerSessionArgs.E", err)
 				}
 			}
@@ -1302,29 +1154,6 @@ func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSessionArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSessionAppendReply(b []byte, _ *playerSessionReply) []byte {
-	return b
-}
-
-func playerSessionParseReply(b []byte, m *playerSessionReply) error {
-	*m = playerSessionReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSessionReply", tag, i)
 		}
 	}
 	return nil
@@ -1353,121 +1182,6 @@ func playerInviteParseArgs(b []byte, m *playerInviteArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerInviteArgs 1:Room", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerInviteAppendReply(b []byte, _ *playerInviteReply) []byte {
-	return b
-}
-
-func playerInviteParseReply(b []byte, m *playerInviteReply) error {
-	*m = playerInviteReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerInviteReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerBackAppendArgs(b []byte, _ *playerBackArgs) []byte {
-	return b
-}
-
-func playerBackParseArgs(b []byte, m *playerBackArgs) error {
-	*m = playerBackArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerBackArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerBackAppendReply(b []byte, _ *playerBackReply) []byte {
-	return b
-}
-
-func playerBackParseReply(b []byte, m *playerBackReply) error {
-	*m = playerBackReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerBackReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeaveAppendArgs(b []byte, _ *playerLeaveArgs) []byte {
-	return b
-}
-
-func playerLeaveParseArgs(b []byte, m *playerLeaveArgs) error {
-	*m = playerLeaveArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeaveAppendReply(b []byte, _ *playerLeaveReply) []byte {
-	return b
-}
-
-func playerLeaveParseReply(b []byte, m *playerLeaveReply) error {
-	*m = playerLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveReply", tag, i)
 		}
 	}
 	return nil
@@ -1512,29 +1226,6 @@ func playerPickParseArgs(b []byte, m *playerPickArgs) error {
 	return nil
 }
 
-func playerPickAppendReply(b []byte, _ *playerPickReply) []byte {
-	return b
-}
-
-func playerPickParseReply(b []byte, m *playerPickReply) error {
-	*m = playerPickReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPickReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerPayAppendArgs(b []byte, m *playerPayArgs) []byte {
 	if m.Room != "" {
 		b = wire.PutString(b, 0xa, m.Room)
@@ -1566,52 +1257,6 @@ func playerPayParseArgs(b []byte, m *playerPayArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerPayArgs 1:Room 2:Points", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerPayAppendReply(b []byte, _ *playerPayReply) []byte {
-	return b
-}
-
-func playerPayParseReply(b []byte, m *playerPayReply) error {
-	*m = playerPayReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPayReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRankingAppendArgs(b []byte, _ *playerRankingArgs) []byte {
-	return b
-}
-
-func playerRankingParseArgs(b []byte, m *playerRankingArgs) error {
-	*m = playerRankingArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRankingArgs", tag, i)
 		}
 	}
 	return nil
@@ -1686,29 +1331,6 @@ func playerRenameParseArgs(b []byte, m *playerRenameArgs) error {
 	return nil
 }
 
-func playerRenameAppendReply(b []byte, _ *playerRenameReply) []byte {
-	return b
-}
-
-func playerRenameParseReply(b []byte, m *playerRenameReply) error {
-	*m = playerRenameReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRenameReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerRenamedAppendArgs(b []byte, m *playerRenamedArgs) []byte {
 	if m.Name != "" {
 		b = wire.PutString(b, 0xa, m.Name)
@@ -1732,29 +1354,6 @@ func playerRenamedParseArgs(b []byte, m *playerRenamedArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerRenamedArgs 1:Name", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRenamedAppendReply(b []byte, _ *playerRenamedReply) []byte {
-	return b
-}
-
-func playerRenamedParseReply(b []byte, m *playerRenamedReply) error {
-	*m = playerRenamedReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRenamedReply", tag, i)
 		}
 	}
 	return nil
@@ -1788,80 +1387,11 @@ func playerPlayParseArgs(b []byte, m *playerPlayArgs) error {
 	return nil
 }
 
-func playerPlayAppendReply(b []byte, _ *playerPlayReply) []byte {
-	return b
-}
-
-func playerPlayParseReply(b []byte, m *playerPlayReply) error {
-	*m = playerPlayReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPlayReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCancelAppendArgs(b []byte, _ *playerCancelArgs) []byte {
-	return b
-}
-
-func playerCancelParseArgs(b []byte, m *playerCancelArgs) error {
-	*m = playerCancelArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerCancelArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCancelAppendReply(b []byte, _ *playerCancelReply) []byte {
-	return b
-}
-
-func playerCancelParseReply(b []byte, m *playerCancelReply) error {
-	*m = playerCancelReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerCancelReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerMatchmakingAppendArgs(b []byte, m *playerMatchmakingArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
-		b = troupeAppendmatchmakingEvent(b, &m.E, 2)
+		b = matchmakingwire.AppendEvent(b, &m.E, 2)
 		b = wire.PutClose(b, start)
 	}
 	return b
@@ -1879,7 +1409,7 @@ func playerMatchmakingParseArgs(b []byte, m *playerMatchmakingArgs) error {
 		case 0xa: // E
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsematchmakingEvent(content, &m.E, 2); err != nil {
+				if err := matchmakingwire.ParseEvent(content, &m.E, 2); err != nil {
 					return wire.InField("playerMatchmakingArgs.E", err)
 				}
 			}
@@ -1888,121 +1418,6 @@ func playerMatchmakingParseArgs(b []byte, m *playerMatchmakingArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerMatchmakingArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerMatchmakingAppendReply(b []byte, _ *playerMatchmakingReply) []byte {
-	return b
-}
-
-func playerMatchmakingParseReply(b []byte, m *playerMatchmakingReply) error {
-	*m = playerMatchmakingReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerMatchmakingReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerImportAppendArgs(b []byte, _ *playerImportArgs) []byte {
-	return b
-}
-
-func playerImportParseArgs(b []byte, m *playerImportArgs) error {
-	*m = playerImportArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerImportArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerImportAppendReply(b []byte, _ *playerImportReply) []byte {
-	return b
-}
-
-func playerImportParseReply(b []byte, m *playerImportReply) error {
-	*m = playerImportReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerImportReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func roomWakeAppendArgs(b []byte, _ *roomWakeArgs) []byte {
-	return b
-}
-
-func roomWakeParseArgs(b []byte, m *roomWakeArgs) error {
-	*m = roomWakeArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("roomWakeArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func roomWakeAppendReply(b []byte, _ *roomWakeReply) []byte {
-	return b
-}
-
-func roomWakeParseReply(b []byte, m *roomWakeReply) error {
-	*m = roomWakeReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("roomWakeReply", tag, i)
 		}
 	}
 	return nil
@@ -2049,29 +1464,6 @@ func roomOpenParseArgs(b []byte, m *roomOpenArgs) error {
 	return nil
 }
 
-func roomOpenAppendReply(b []byte, _ *roomOpenReply) []byte {
-	return b
-}
-
-func roomOpenParseReply(b []byte, m *roomOpenReply) error {
-	*m = roomOpenReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("roomOpenReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func roomLookAppendArgs(b []byte, m *roomLookArgs) []byte {
 	if m.Player != "" {
 		b = wire.PutString(b, 0xa, m.Player)
@@ -2079,7 +1471,7 @@ func roomLookAppendArgs(b []byte, m *roomLookArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0x12, 0)
-		b = troupeAppendgateViewer(b, &m.Client, 2)
+		b = gatewire.AppendViewer(b, &m.Client, 2)
 		b = wire.PutClose(b, start)
 	}
 	return b
@@ -2099,7 +1491,7 @@ func roomLookParseArgs(b []byte, m *roomLookArgs) error {
 		case 0x12: // Client
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsegateViewer(content, &m.Client, 2); err != nil {
+				if err := gatewire.ParseViewer(content, &m.Client, 2); err != nil {
 					return wire.InField("roomLookArgs.Client", err)
 				}
 			}
@@ -2108,29 +1500,6 @@ func roomLookParseArgs(b []byte, m *roomLookArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("roomLookArgs 1:Player 2:Client", tag, i)
-		}
-	}
-	return nil
-}
-
-func roomLookAppendReply(b []byte, _ *roomLookReply) []byte {
-	return b
-}
-
-func roomLookParseReply(b []byte, m *roomLookReply) error {
-	*m = roomLookReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("roomLookReply", tag, i)
 		}
 	}
 	return nil
@@ -2220,29 +1589,6 @@ func roomLeaveParseArgs(b []byte, m *roomLeaveArgs) error {
 	return nil
 }
 
-func roomLeaveAppendReply(b []byte, _ *roomLeaveReply) []byte {
-	return b
-}
-
-func roomLeaveParseReply(b []byte, m *roomLeaveReply) error {
-	*m = roomLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("roomLeaveReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func roomPaidAppendArgs(b []byte, m *roomPaidArgs) []byte {
 	if m.Player != "" {
 		b = wire.PutString(b, 0xa, m.Player)
@@ -2266,29 +1612,6 @@ func roomPaidParseArgs(b []byte, m *roomPaidArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("roomPaidArgs 1:Player", tag, i)
-		}
-	}
-	return nil
-}
-
-func roomPaidAppendReply(b []byte, _ *roomPaidReply) []byte {
-	return b
-}
-
-func roomPaidParseReply(b []byte, m *roomPaidReply) error {
-	*m = roomPaidReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("roomPaidReply", tag, i)
 		}
 	}
 	return nil
@@ -2333,29 +1656,6 @@ func roomPickParseArgs(b []byte, m *roomPickArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("roomPickArgs 1:Player 2:Move 3:Colour", tag, i)
-		}
-	}
-	return nil
-}
-
-func roomPickAppendReply(b []byte, _ *roomPickReply) []byte {
-	return b
-}
-
-func roomPickParseReply(b []byte, m *roomPickReply) error {
-	*m = roomPickReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("roomPickReply", tag, i)
 		}
 	}
 	return nil
@@ -2489,397 +1789,6 @@ func troupeParseStanding(b []byte, m *Standing, depth int) error {
 		}
 		if i < 0 {
 			return wire.Refused("Standing 1:Player 2:Name 3:Points", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateFence(b []byte, m *gate.Fence, _ int) []byte {
-	if m.Generation != 0 {
-		b = wire.PutVarint(b, 0x8, m.Generation)
-	}
-	if m.Epoch != 0 {
-		b = wire.PutVarint(b, 0x10, m.Epoch)
-	}
-	return b
-}
-
-func troupeParsegateFence(b []byte, m *gate.Fence, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Generation
-			m.Generation = v
-		case 0x10: // Epoch
-			m.Epoch = v
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("gateFence 1:Generation 2:Epoch", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateIdentity(b []byte, m *gate.Identity, depth int) []byte {
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 1)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0xa, 0)
-			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Device != "" {
-		b = wire.PutString(b, 0x12, m.Device)
-	}
-	if m.Level != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Level))
-	}
-	if m.Issued != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Issued))
-	}
-	if m.ListEdits {
-		b = append(b, 0x28, 1)
-	}
-	if m.Opened != 0 {
-		b = wire.PutVarint(b, 0x30, uint64(m.Opened))
-	}
-	if m.LastContact != 0 {
-		b = wire.PutVarint(b, 0x38, uint64(m.LastContact))
-	}
-	return b
-}
-
-func troupeParsegateIdentity(b []byte, m *gate.Identity, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-					return wire.InField("gateIdentity.Player", err)
-				}
-			}
-		case 0x12: // Device
-			m.Device, i = wire.StringAt(b, i)
-		case 0x18: // Level
-			m.Level = int32(v)
-			if uint64(m.Level) != v {
-				i = wire.BadRange
-			}
-		case 0x20: // Issued
-			m.Issued = int64(v)
-		case 0x28: // ListEdits
-			m.ListEdits = v != 0
-		case 0x30: // Opened
-			m.Opened = int64(v)
-		case 0x38: // LastContact
-			m.LastContact = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 7)
-		}
-		if i < 0 {
-			return wire.Refused("gateIdentity 1:Player 2:Device 3:Level 4:Issued 5:ListEdits 6:Opened 7:LastContact", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []byte {
-	if m.Change != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Change))
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 2)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x12, 0)
-			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 3)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x1a, 0)
-			b = troupeAppendgateIdentity(b, &m.Identity, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Reason != "" {
-		b = wire.PutString(b, 0x22, m.Reason)
-	}
-	return b
-}
-
-func troupeParsegateSessionEvent(b []byte, m *gate.SessionEvent, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Change
-			m.Change = gate.Change(v)
-			if uint64(m.Change) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Session
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Session", err)
-				}
-			}
-		case 0x1a: // Identity
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateIdentity(content, &m.Identity, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Identity", err)
-				}
-			}
-		case 0x22: // Reason
-			m.Reason, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionEvent 1:Change 2:Session 3:Identity 4:Reason", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionRef(b []byte, m *gate.SessionRef, _ int) []byte {
-	if m.Gate != "" {
-		b = wire.PutString(b, 0xa, m.Gate)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x10, m.ID)
-	}
-	return b
-}
-
-func troupeParsegateSessionRef(b []byte, m *gate.SessionRef, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Gate
-			m.Gate, i = wire.StringAt(b, i)
-		case 0x10: // ID
-			m.ID = v
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionRef 1:Gate 2:ID", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateViewer(b []byte, m *gate.Viewer, depth int) []byte {
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 1)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0xa, 0)
-			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 2)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x12, 0)
-			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 3)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x1a, 0)
-			b = troupeAppendgateFence(b, &m.Fence, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Number != 0 {
-		b = wire.PutVarint(b, 0x20, m.Number)
-	}
-	if m.Slot != 0 {
-		b = wire.PutVarint(b, 0x28, uint64(m.Slot))
-	}
-	if m.ListEdits {
-		b = append(b, 0x30, 1)
-	}
-	if m.Owned != "" {
-		b = wire.PutString(b, 0x3a, m.Owned)
-	}
-	return b
-}
-
-func troupeParsegateViewer(b []byte, m *gate.Viewer, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-					return wire.InField("gateViewer.Player", err)
-				}
-			}
-		case 0x12: // Session
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-					return wire.InField("gateViewer.Session", err)
-				}
-			}
-		case 0x1a: // Fence
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateFence(content, &m.Fence, depth+1); err != nil {
-					return wire.InField("gateViewer.Fence", err)
-				}
-			}
-		case 0x20: // Number
-			m.Number = v
-		case 0x28: // Slot
-			m.Slot = uint8(v)
-			if uint64(m.Slot) != v {
-				i = wire.BadRange
-			}
-		case 0x30: // ListEdits
-			m.ListEdits = v != 0
-		case 0x3a: // Owned
-			m.Owned, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 7)
-		}
-		if i < 0 {
-			return wire.Refused("gateViewer 1:Player 2:Session 3:Fence 4:Number 5:Slot 6:ListEdits 7:Owned", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendmatchmakingEvent(b []byte, m *matchmaking.Event, _ int) []byte {
-	if m.Kind != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Kind))
-	}
-	if m.Ticket != "" {
-		b = wire.PutString(b, 0x12, m.Ticket)
-	}
-	if m.Match != "" {
-		b = wire.PutString(b, 0x1a, m.Match)
-	}
-	if m.Seat != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Seat))
-	}
-	return b
-}
-
-func troupeParsematchmakingEvent(b []byte, m *matchmaking.Event, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Kind
-			m.Kind = int32(v)
-			if uint64(m.Kind) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Ticket
-			m.Ticket, i = wire.StringAt(b, i)
-		case 0x1a: // Match
-			m.Match, i = wire.StringAt(b, i)
-		case 0x20: // Seat
-			m.Seat = int32(v)
-			if uint64(m.Seat) != v {
-				i = wire.BadRange
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("matchmakingEvent 1:Kind 2:Ticket 3:Match 4:Seat", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendtroupeRef(b []byte, m *troupe.Ref, _ int) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Node != "" {
-		b = wire.PutString(b, 0x12, m.Node)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.ID))
-	}
-	if m.Name != "" {
-		b = wire.PutString(b, 0x22, m.Name)
-	}
-	return b
-}
-
-func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x12: // Node
-			m.Node, i = wire.StringAt(b, i)
-		case 0x18: // ID
-			m.ID = int64(v)
-		case 0x22: // Name
-			m.Name, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("troupeRef 1:Kind 2:Node 3:ID 4:Name", tag, i)
 		}
 	}
 	return nil

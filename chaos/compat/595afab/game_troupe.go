@@ -8,6 +8,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/gatewire"
 	"github.com/troupe-go/troupe/wire"
 )
 
@@ -59,13 +60,13 @@ func (r GuildRef) StepDeposit(gold int64) troupe.Step {
 //
 // Balance returns the gold in the vault.
 func (r GuildRef) Balance(ctx context.Context) (int64, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &guildBalance, guildBalanceArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &guildBalance, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendBalance sends a one-way message to Guild.Balance without waiting.
 func (r GuildRef) SendBalance() error {
-	return troupe.Post(r.Handle, &guildBalance, guildBalanceArgs{})
+	return troupe.Post(r.Handle, &guildBalance, wire.Empty{})
 }
 
 // guildHandlers lists the handlers that the dispatcher calls. The interface avoids
@@ -88,10 +89,7 @@ type guildDepositArgs struct {
 	Gold int64 `troupe:"1"`
 }
 
-type guildDepositReply struct {
-}
-
-var guildDeposit = troupe.Method[guildDepositArgs, guildDepositReply]{
+var guildDeposit = troupe.Method[guildDepositArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Deposit",
 		Number:   1,
@@ -102,36 +100,33 @@ var guildDeposit = troupe.Method[guildDepositArgs, guildDepositReply]{
 	Invoke:      guildInvokeDeposit,
 	AppendArgs:  guildDepositAppendArgs,
 	ParseArgs:   guildDepositParseArgs,
-	AppendReply: guildDepositAppendReply,
-	ParseReply:  guildDepositParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func guildInvokeDeposit(ctx context.Context, self any, args *guildDepositArgs, _ *guildDepositReply) (err error) {
+func guildInvokeDeposit(ctx context.Context, self any, args *guildDepositArgs, _ *wire.Empty) (err error) {
 	err = self.(guildHandlers).Deposit(ctx, args.Gold)
 	return err
-}
-
-type guildBalanceArgs struct {
 }
 
 type guildBalanceReply struct {
 	R0 int64 `troupe:"1"`
 }
 
-var guildBalance = troupe.Method[guildBalanceArgs, guildBalanceReply]{
+var guildBalance = troupe.Method[wire.Empty, guildBalanceReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Balance",
 		Number: 2,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      guildInvokeBalance,
-	AppendArgs:  guildBalanceAppendArgs,
-	ParseArgs:   guildBalanceParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: guildBalanceAppendReply,
 	ParseReply:  guildBalanceParseReply,
 }
 
-func guildInvokeBalance(ctx context.Context, self any, _ *guildBalanceArgs, reply *guildBalanceReply) (err error) {
+func guildInvokeBalance(ctx context.Context, self any, _ *wire.Empty, reply *guildBalanceReply) (err error) {
 	reply.R0, err = self.(guildHandlers).Balance(ctx)
 	return err
 }
@@ -260,39 +255,39 @@ func (r PlayerRef) WithdrawReceive(text string) int {
 //
 // Show returns a copy of the account.
 func (r PlayerRef) Show(ctx context.Context) (Summary, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerShow, playerShowArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerShow, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendShow sends a one-way message to Player.Show without waiting.
 func (r PlayerRef) SendShow() error {
-	return troupe.Post(r.Handle, &playerShow, playerShowArgs{})
+	return troupe.Post(r.Handle, &playerShow, wire.Empty{})
 }
 
 // Items calls the handler Player.Items and waits for its reply.
 //
 // Items returns the table Items in the version that this player has.
 func (r PlayerRef) Items(ctx context.Context) (string, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerItems, playerItemsArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerItems, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendItems sends a one-way message to Player.Items without waiting.
 func (r PlayerRef) SendItems() error {
-	return troupe.Post(r.Handle, &playerItems, playerItemsArgs{})
+	return troupe.Post(r.Handle, &playerItems, wire.Empty{})
 }
 
 // Erase calls the handler Player.Erase and waits for its reply.
 //
 // Erase deletes the account.
 func (r PlayerRef) Erase(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerErase, playerEraseArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerErase, wire.Empty{})
 	return err
 }
 
 // SendErase sends a one-way message to Player.Erase without waiting.
 func (r PlayerRef) SendErase() error {
-	return troupe.Post(r.Handle, &playerErase, playerEraseArgs{})
+	return troupe.Post(r.Handle, &playerErase, wire.Empty{})
 }
 
 // PlayerLater schedules durable messages for a future time.
@@ -333,10 +328,7 @@ type playerSessionArgs struct {
 	E gate.SessionEvent `troupe:"1"`
 }
 
-type playerSessionReply struct {
-}
-
-var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
+var playerSession = troupe.Method[playerSessionArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Session",
 		Number:   1,
@@ -346,11 +338,11 @@ var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
 	Invoke:      playerInvokeSession,
 	AppendArgs:  playerSessionAppendArgs,
 	ParseArgs:   playerSessionParseArgs,
-	AppendReply: playerSessionAppendReply,
-	ParseReply:  playerSessionParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *playerSessionReply) (err error) {
+func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Session(ctx, args.E)
 	return err
 }
@@ -359,10 +351,7 @@ type playerAddArgs struct {
 	Gold int64 `troupe:"1"`
 }
 
-type playerAddReply struct {
-}
-
-var playerAdd = troupe.Method[playerAddArgs, playerAddReply]{
+var playerAdd = troupe.Method[playerAddArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Add",
 		Number:   2,
@@ -373,11 +362,11 @@ var playerAdd = troupe.Method[playerAddArgs, playerAddReply]{
 	Invoke:      playerInvokeAdd,
 	AppendArgs:  playerAddAppendArgs,
 	ParseArgs:   playerAddParseArgs,
-	AppendReply: playerAddAppendReply,
-	ParseReply:  playerAddParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeAdd(ctx context.Context, self any, args *playerAddArgs, _ *playerAddReply) (err error) {
+func playerInvokeAdd(ctx context.Context, self any, args *playerAddArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Add(ctx, args.Gold)
 	return err
 }
@@ -388,10 +377,7 @@ type playerRecordArgs struct {
 	Text    string `troupe:"3"`
 }
 
-type playerRecordReply struct {
-}
-
-var playerRecord = troupe.Method[playerRecordArgs, playerRecordReply]{
+var playerRecord = troupe.Method[playerRecordArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Record",
 		Number:   3,
@@ -402,11 +388,11 @@ var playerRecord = troupe.Method[playerRecordArgs, playerRecordReply]{
 	Invoke:      playerInvokeRecord,
 	AppendArgs:  playerRecordAppendArgs,
 	ParseArgs:   playerRecordParseArgs,
-	AppendReply: playerRecordAppendReply,
-	ParseReply:  playerRecordParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeRecord(ctx context.Context, self any, args *playerRecordArgs, _ *playerRecordReply) (err error) {
+func playerInvokeRecord(ctx context.Context, self any, args *playerRecordArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Record(ctx, args.Receipt, args.To, args.Text)
 	return err
 }
@@ -418,10 +404,7 @@ type playerPayArgs struct {
 	Text    string `troupe:"4"`
 }
 
-type playerPayReply struct {
-}
-
-var playerPay = troupe.Method[playerPayArgs, playerPayReply]{
+var playerPay = troupe.Method[playerPayArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Pay",
 		Number:   4,
@@ -431,11 +414,11 @@ var playerPay = troupe.Method[playerPayArgs, playerPayReply]{
 	Invoke:      playerInvokePay,
 	AppendArgs:  playerPayAppendArgs,
 	ParseArgs:   playerPayParseArgs,
-	AppendReply: playerPayAppendReply,
-	ParseReply:  playerPayParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokePay(ctx context.Context, self any, args *playerPayArgs, _ *playerPayReply) (err error) {
+func playerInvokePay(ctx context.Context, self any, args *playerPayArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Pay(ctx, args.Receipt, args.To, args.Gold, args.Text)
 	return err
 }
@@ -444,10 +427,7 @@ type playerReceiveArgs struct {
 	Text string `troupe:"1"`
 }
 
-type playerReceiveReply struct {
-}
-
-var playerReceive = troupe.Method[playerReceiveArgs, playerReceiveReply]{
+var playerReceive = troupe.Method[playerReceiveArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Receive",
 		Number:   5,
@@ -458,85 +438,73 @@ var playerReceive = troupe.Method[playerReceiveArgs, playerReceiveReply]{
 	Invoke:      playerInvokeReceive,
 	AppendArgs:  playerReceiveAppendArgs,
 	ParseArgs:   playerReceiveParseArgs,
-	AppendReply: playerReceiveAppendReply,
-	ParseReply:  playerReceiveParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeReceive(ctx context.Context, self any, args *playerReceiveArgs, _ *playerReceiveReply) (err error) {
+func playerInvokeReceive(ctx context.Context, self any, args *playerReceiveArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Receive(ctx, args.Text)
 	return err
-}
-
-type playerShowArgs struct {
 }
 
 type playerShowReply struct {
 	R0 Summary `troupe:"1"`
 }
 
-var playerShow = troupe.Method[playerShowArgs, playerShowReply]{
+var playerShow = troupe.Method[wire.Empty, playerShowReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Show",
 		Number: 6,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeShow,
-	AppendArgs:  playerShowAppendArgs,
-	ParseArgs:   playerShowParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerShowAppendReply,
 	ParseReply:  playerShowParseReply,
 }
 
-func playerInvokeShow(ctx context.Context, self any, _ *playerShowArgs, reply *playerShowReply) (err error) {
+func playerInvokeShow(ctx context.Context, self any, _ *wire.Empty, reply *playerShowReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Show(ctx)
 	return err
-}
-
-type playerItemsArgs struct {
 }
 
 type playerItemsReply struct {
 	R0 string `troupe:"1"`
 }
 
-var playerItems = troupe.Method[playerItemsArgs, playerItemsReply]{
+var playerItems = troupe.Method[wire.Empty, playerItemsReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Items",
 		Number: 7,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeItems,
-	AppendArgs:  playerItemsAppendArgs,
-	ParseArgs:   playerItemsParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerItemsAppendReply,
 	ParseReply:  playerItemsParseReply,
 }
 
-func playerInvokeItems(ctx context.Context, self any, _ *playerItemsArgs, reply *playerItemsReply) (err error) {
+func playerInvokeItems(ctx context.Context, self any, _ *wire.Empty, reply *playerItemsReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Items(ctx)
 	return err
 }
 
-type playerEraseArgs struct {
-}
-
-type playerEraseReply struct {
-}
-
-var playerErase = troupe.Method[playerEraseArgs, playerEraseReply]{
+var playerErase = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Erase",
 		Number: 8,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      playerInvokeErase,
-	AppendArgs:  playerEraseAppendArgs,
-	ParseArgs:   playerEraseParseArgs,
-	AppendReply: playerEraseAppendReply,
-	ParseReply:  playerEraseParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeErase(ctx context.Context, self any, _ *playerEraseArgs, _ *playerEraseReply) (err error) {
+func playerInvokeErase(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Erase(ctx)
 	return err
 }
@@ -564,52 +532,6 @@ func guildDepositParseArgs(b []byte, m *guildDepositArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("guildDepositArgs 1:Gold", tag, i)
-		}
-	}
-	return nil
-}
-
-func guildDepositAppendReply(b []byte, _ *guildDepositReply) []byte {
-	return b
-}
-
-func guildDepositParseReply(b []byte, m *guildDepositReply) error {
-	*m = guildDepositReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("guildDepositReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func guildBalanceAppendArgs(b []byte, _ *guildBalanceArgs) []byte {
-	return b
-}
-
-func guildBalanceParseArgs(b []byte, m *guildBalanceArgs) error {
-	*m = guildBalanceArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("guildBalanceArgs", tag, i)
 		}
 	}
 	return nil
@@ -647,7 +569,7 @@ func playerSessionAppendArgs(b []byte, m *playerSessionArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
-		b = troupeAppendgateSessionEvent(b, &m.E, 2)
+		b = gatewire.AppendSessionEvent(b, &m.E, 2)
 		b = wire.PutClose(b, start)
 	}
 	return b
@@ -665,7 +587,7 @@ func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
 		case 0xa: // E
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsegateSessionEvent(content, &m.E, 2); err != nil {
+				if err := gatewire.ParseSessionEvent(content, &m.E, 2); err != nil {
 					return wire.InField("playerSessionArgs.E", err)
 				}
 			}
@@ -674,29 +596,6 @@ func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSessionArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSessionAppendReply(b []byte, _ *playerSessionReply) []byte {
-	return b
-}
-
-func playerSessionParseReply(b []byte, m *playerSessionReply) error {
-	*m = playerSessionReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSessionReply", tag, i)
 		}
 	}
 	return nil
@@ -725,29 +624,6 @@ func playerAddParseArgs(b []byte, m *playerAddArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerAddArgs 1:Gold", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerAddAppendReply(b []byte, _ *playerAddReply) []byte {
-	return b
-}
-
-func playerAddParseReply(b []byte, m *playerAddReply) error {
-	*m = playerAddReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerAddReply", tag, i)
 		}
 	}
 	return nil
@@ -786,29 +662,6 @@ func playerRecordParseArgs(b []byte, m *playerRecordArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerRecordArgs 1:Receipt 2:To 3:Text", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRecordAppendReply(b []byte, _ *playerRecordReply) []byte {
-	return b
-}
-
-func playerRecordParseReply(b []byte, m *playerRecordReply) error {
-	*m = playerRecordReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRecordReply", tag, i)
 		}
 	}
 	return nil
@@ -857,29 +710,6 @@ func playerPayParseArgs(b []byte, m *playerPayArgs) error {
 	return nil
 }
 
-func playerPayAppendReply(b []byte, _ *playerPayReply) []byte {
-	return b
-}
-
-func playerPayParseReply(b []byte, m *playerPayReply) error {
-	*m = playerPayReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPayReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerReceiveAppendArgs(b []byte, m *playerReceiveArgs) []byte {
 	if m.Text != "" {
 		b = wire.PutString(b, 0xa, m.Text)
@@ -903,52 +733,6 @@ func playerReceiveParseArgs(b []byte, m *playerReceiveArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerReceiveArgs 1:Text", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerReceiveAppendReply(b []byte, _ *playerReceiveReply) []byte {
-	return b
-}
-
-func playerReceiveParseReply(b []byte, m *playerReceiveReply) error {
-	*m = playerReceiveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerReceiveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerShowAppendArgs(b []byte, _ *playerShowArgs) []byte {
-	return b
-}
-
-func playerShowParseArgs(b []byte, m *playerShowArgs) error {
-	*m = playerShowArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerShowArgs", tag, i)
 		}
 	}
 	return nil
@@ -990,29 +774,6 @@ func playerShowParseReply(b []byte, m *playerShowReply) error {
 	return nil
 }
 
-func playerItemsAppendArgs(b []byte, _ *playerItemsArgs) []byte {
-	return b
-}
-
-func playerItemsParseArgs(b []byte, m *playerItemsArgs) error {
-	*m = playerItemsArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerItemsArgs", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerItemsAppendReply(b []byte, m *playerItemsReply) []byte {
 	if m.R0 != "" {
 		b = wire.PutString(b, 0xa, m.R0)
@@ -1036,52 +797,6 @@ func playerItemsParseReply(b []byte, m *playerItemsReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerItemsReply 1:R0", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerEraseAppendArgs(b []byte, _ *playerEraseArgs) []byte {
-	return b
-}
-
-func playerEraseParseArgs(b []byte, m *playerEraseArgs) error {
-	*m = playerEraseArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEraseArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerEraseAppendReply(b []byte, _ *playerEraseReply) []byte {
-	return b
-}
-
-func playerEraseParseReply(b []byte, m *playerEraseReply) error {
-	*m = playerEraseReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEraseReply", tag, i)
 		}
 	}
 	return nil
@@ -1114,211 +829,6 @@ func troupeParseSummary(b []byte, m *Summary, depth int) error {
 		}
 		if i < 0 {
 			return wire.Refused("Summary 1:Gold 2:Mail", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateIdentity(b []byte, m *gate.Identity, depth int) []byte {
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 1)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0xa, 0)
-			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Device != "" {
-		b = wire.PutString(b, 0x12, m.Device)
-	}
-	if m.Level != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Level))
-	}
-	if m.Issued != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Issued))
-	}
-	if m.ListEdits {
-		b = append(b, 0x28, 1)
-	}
-	return b
-}
-
-func troupeParsegateIdentity(b []byte, m *gate.Identity, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-					return wire.InField("gateIdentity.Player", err)
-				}
-			}
-		case 0x12: // Device
-			m.Device, i = wire.StringAt(b, i)
-		case 0x18: // Level
-			m.Level = int32(v)
-			if uint64(m.Level) != v {
-				i = wire.BadRange
-			}
-		case 0x20: // Issued
-			m.Issued = int64(v)
-		case 0x28: // ListEdits
-			m.ListEdits = v != 0
-		default:
-			i = wire.SkipAt(b, i, tag, 5)
-		}
-		if i < 0 {
-			return wire.Refused("gateIdentity 1:Player 2:Device 3:Level 4:Issued 5:ListEdits", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []byte {
-	if m.Change != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Change))
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 2)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x12, 0)
-			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 3)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x1a, 0)
-			b = troupeAppendgateIdentity(b, &m.Identity, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Reason != "" {
-		b = wire.PutString(b, 0x22, m.Reason)
-	}
-	return b
-}
-
-func troupeParsegateSessionEvent(b []byte, m *gate.SessionEvent, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Change
-			m.Change = gate.Change(v)
-			if uint64(m.Change) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Session
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Session", err)
-				}
-			}
-		case 0x1a: // Identity
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateIdentity(content, &m.Identity, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Identity", err)
-				}
-			}
-		case 0x22: // Reason
-			m.Reason, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionEvent 1:Change 2:Session 3:Identity 4:Reason", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionRef(b []byte, m *gate.SessionRef, _ int) []byte {
-	if m.Gate != "" {
-		b = wire.PutString(b, 0xa, m.Gate)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x10, m.ID)
-	}
-	return b
-}
-
-func troupeParsegateSessionRef(b []byte, m *gate.SessionRef, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Gate
-			m.Gate, i = wire.StringAt(b, i)
-		case 0x10: // ID
-			m.ID = v
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionRef 1:Gate 2:ID", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendtroupeRef(b []byte, m *troupe.Ref, _ int) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Node != "" {
-		b = wire.PutString(b, 0x12, m.Node)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.ID))
-	}
-	if m.Name != "" {
-		b = wire.PutString(b, 0x22, m.Name)
-	}
-	return b
-}
-
-func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x12: // Node
-			m.Node, i = wire.StringAt(b, i)
-		case 0x18: // ID
-			m.ID = int64(v)
-		case 0x22: // Name
-			m.Name, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("troupeRef 1:Kind 2:Node 3:ID 4:Name", tag, i)
 		}
 	}
 	return nil

@@ -8,6 +8,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/gatewire"
 	"github.com/troupe-go/troupe/wire"
 )
 
@@ -136,26 +137,26 @@ func (r PlayerRef) WithdrawReceive(text string) int {
 //
 // Show returns a copy of the player's state.
 func (r PlayerRef) Show(ctx context.Context) (Summary, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerShow, playerShowArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerShow, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendShow sends a one-way message to Player.Show without waiting.
 func (r PlayerRef) SendShow() error {
-	return troupe.Post(r.Handle, &playerShow, playerShowArgs{})
+	return troupe.Post(r.Handle, &playerShow, wire.Empty{})
 }
 
 // Erase calls the handler Player.Erase and waits for its reply.
 //
 // Erase deletes the document, for package account.
 func (r PlayerRef) Erase(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerErase, playerEraseArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerErase, wire.Empty{})
 	return err
 }
 
 // SendErase sends a one-way message to Player.Erase without waiting.
 func (r PlayerRef) SendErase() error {
-	return troupe.Post(r.Handle, &playerErase, playerEraseArgs{})
+	return troupe.Post(r.Handle, &playerErase, wire.Empty{})
 }
 
 // PlayerLater schedules durable messages for a future time.
@@ -196,10 +197,7 @@ type playerSessionArgs struct {
 	E gate.SessionEvent `troupe:"1"`
 }
 
-type playerSessionReply struct {
-}
-
-var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
+var playerSession = troupe.Method[playerSessionArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Session",
 		Number:   1,
@@ -209,11 +207,11 @@ var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
 	Invoke:      playerInvokeSession,
 	AppendArgs:  playerSessionAppendArgs,
 	ParseArgs:   playerSessionParseArgs,
-	AppendReply: playerSessionAppendReply,
-	ParseReply:  playerSessionParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *playerSessionReply) (err error) {
+func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Session(ctx, args.E)
 	return err
 }
@@ -222,10 +220,7 @@ type playerEarnArgs struct {
 	Gold int64 `troupe:"1"`
 }
 
-type playerEarnReply struct {
-}
-
-var playerEarn = troupe.Method[playerEarnArgs, playerEarnReply]{
+var playerEarn = troupe.Method[playerEarnArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Earn",
 		Number:   2,
@@ -235,11 +230,11 @@ var playerEarn = troupe.Method[playerEarnArgs, playerEarnReply]{
 	Invoke:      playerInvokeEarn,
 	AppendArgs:  playerEarnAppendArgs,
 	ParseArgs:   playerEarnParseArgs,
-	AppendReply: playerEarnAppendReply,
-	ParseReply:  playerEarnParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeEarn(ctx context.Context, self any, args *playerEarnArgs, _ *playerEarnReply) (err error) {
+func playerInvokeEarn(ctx context.Context, self any, args *playerEarnArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Earn(ctx, args.Gold)
 	return err
 }
@@ -249,10 +244,7 @@ type playerWriteArgs struct {
 	Text string `troupe:"2"`
 }
 
-type playerWriteReply struct {
-}
-
-var playerWrite = troupe.Method[playerWriteArgs, playerWriteReply]{
+var playerWrite = troupe.Method[playerWriteArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Write",
 		Number:   3,
@@ -262,11 +254,11 @@ var playerWrite = troupe.Method[playerWriteArgs, playerWriteReply]{
 	Invoke:      playerInvokeWrite,
 	AppendArgs:  playerWriteAppendArgs,
 	ParseArgs:   playerWriteParseArgs,
-	AppendReply: playerWriteAppendReply,
-	ParseReply:  playerWriteParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeWrite(ctx context.Context, self any, args *playerWriteArgs, _ *playerWriteReply) (err error) {
+func playerInvokeWrite(ctx context.Context, self any, args *playerWriteArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Write(ctx, args.To, args.Text)
 	return err
 }
@@ -277,10 +269,7 @@ type playerScheduleArgs struct {
 	At   time.Time `troupe:"3"`
 }
 
-type playerScheduleReply struct {
-}
-
-var playerSchedule = troupe.Method[playerScheduleArgs, playerScheduleReply]{
+var playerSchedule = troupe.Method[playerScheduleArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Schedule",
 		Number:   4,
@@ -290,11 +279,11 @@ var playerSchedule = troupe.Method[playerScheduleArgs, playerScheduleReply]{
 	Invoke:      playerInvokeSchedule,
 	AppendArgs:  playerScheduleAppendArgs,
 	ParseArgs:   playerScheduleParseArgs,
-	AppendReply: playerScheduleAppendReply,
-	ParseReply:  playerScheduleParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSchedule(ctx context.Context, self any, args *playerScheduleArgs, _ *playerScheduleReply) (err error) {
+func playerInvokeSchedule(ctx context.Context, self any, args *playerScheduleArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Schedule(ctx, args.To, args.Text, args.At)
 	return err
 }
@@ -331,10 +320,7 @@ type playerReceiveArgs struct {
 	Text string `troupe:"1"`
 }
 
-type playerReceiveReply struct {
-}
-
-var playerReceive = troupe.Method[playerReceiveArgs, playerReceiveReply]{
+var playerReceive = troupe.Method[playerReceiveArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Receive",
 		Number:   6,
@@ -345,60 +331,51 @@ var playerReceive = troupe.Method[playerReceiveArgs, playerReceiveReply]{
 	Invoke:      playerInvokeReceive,
 	AppendArgs:  playerReceiveAppendArgs,
 	ParseArgs:   playerReceiveParseArgs,
-	AppendReply: playerReceiveAppendReply,
-	ParseReply:  playerReceiveParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeReceive(ctx context.Context, self any, args *playerReceiveArgs, _ *playerReceiveReply) (err error) {
+func playerInvokeReceive(ctx context.Context, self any, args *playerReceiveArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Receive(ctx, args.Text)
 	return err
-}
-
-type playerShowArgs struct {
 }
 
 type playerShowReply struct {
 	R0 Summary `troupe:"1"`
 }
 
-var playerShow = troupe.Method[playerShowArgs, playerShowReply]{
+var playerShow = troupe.Method[wire.Empty, playerShowReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Show",
 		Number: 7,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeShow,
-	AppendArgs:  playerShowAppendArgs,
-	ParseArgs:   playerShowParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerShowAppendReply,
 	ParseReply:  playerShowParseReply,
 }
 
-func playerInvokeShow(ctx context.Context, self any, _ *playerShowArgs, reply *playerShowReply) (err error) {
+func playerInvokeShow(ctx context.Context, self any, _ *wire.Empty, reply *playerShowReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Show(ctx)
 	return err
 }
 
-type playerEraseArgs struct {
-}
-
-type playerEraseReply struct {
-}
-
-var playerErase = troupe.Method[playerEraseArgs, playerEraseReply]{
+var playerErase = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Erase",
 		Number: 8,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      playerInvokeErase,
-	AppendArgs:  playerEraseAppendArgs,
-	ParseArgs:   playerEraseParseArgs,
-	AppendReply: playerEraseAppendReply,
-	ParseReply:  playerEraseParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeErase(ctx context.Context, self any, _ *playerEraseArgs, _ *playerEraseReply) (err error) {
+func playerInvokeErase(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Erase(ctx)
 	return err
 }
@@ -407,7 +384,7 @@ func playerSessionAppendArgs(b []byte, m *playerSessionArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
-		b = troupeAppendgateSessionEvent(b, &m.E, 2)
+		b = gatewire.AppendSessionEvent(b, &m.E, 2)
 		b = wire.PutClose(b, start)
 	}
 	return b
@@ -425,7 +402,7 @@ func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
 		case 0xa: // E
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsegateSessionEvent(content, &m.E, 2); err != nil {
+				if err := gatewire.ParseSessionEvent(content, &m.E, 2); err != nil {
 					return wire.InField("playerSessionArgs.E", err)
 				}
 			}
@@ -434,29 +411,6 @@ func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSessionArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSessionAppendReply(b []byte, _ *playerSessionReply) []byte {
-	return b
-}
-
-func playerSessionParseReply(b []byte, m *playerSessionReply) error {
-	*m = playerSessionReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSessionReply", tag, i)
 		}
 	}
 	return nil
@@ -490,29 +444,6 @@ func playerEarnParseArgs(b []byte, m *playerEarnArgs) error {
 	return nil
 }
 
-func playerEarnAppendReply(b []byte, _ *playerEarnReply) []byte {
-	return b
-}
-
-func playerEarnParseReply(b []byte, m *playerEarnReply) error {
-	*m = playerEarnReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEarnReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerWriteAppendArgs(b []byte, m *playerWriteArgs) []byte {
 	if m.To != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.To))
@@ -541,29 +472,6 @@ func playerWriteParseArgs(b []byte, m *playerWriteArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerWriteArgs 1:To 2:Text", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerWriteAppendReply(b []byte, _ *playerWriteReply) []byte {
-	return b
-}
-
-func playerWriteParseReply(b []byte, m *playerWriteReply) error {
-	*m = playerWriteReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerWriteReply", tag, i)
 		}
 	}
 	return nil
@@ -609,29 +517,6 @@ func playerScheduleParseArgs(b []byte, m *playerScheduleArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerScheduleArgs 1:To 2:Text 3:At", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerScheduleAppendReply(b []byte, _ *playerScheduleReply) []byte {
-	return b
-}
-
-func playerScheduleParseReply(b []byte, m *playerScheduleReply) error {
-	*m = playerScheduleReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerScheduleReply", tag, i)
 		}
 	}
 	return nil
@@ -729,52 +614,6 @@ func playerReceiveParseArgs(b []byte, m *playerReceiveArgs) error {
 	return nil
 }
 
-func playerReceiveAppendReply(b []byte, _ *playerReceiveReply) []byte {
-	return b
-}
-
-func playerReceiveParseReply(b []byte, m *playerReceiveReply) error {
-	*m = playerReceiveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerReceiveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerShowAppendArgs(b []byte, _ *playerShowArgs) []byte {
-	return b
-}
-
-func playerShowParseArgs(b []byte, m *playerShowArgs) error {
-	*m = playerShowArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerShowArgs", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerShowAppendReply(b []byte, m *playerShowReply) []byte {
 	{
 		start := len(b) + 1
@@ -811,52 +650,6 @@ func playerShowParseReply(b []byte, m *playerShowReply) error {
 	return nil
 }
 
-func playerEraseAppendArgs(b []byte, _ *playerEraseArgs) []byte {
-	return b
-}
-
-func playerEraseParseArgs(b []byte, m *playerEraseArgs) error {
-	*m = playerEraseArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEraseArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerEraseAppendReply(b []byte, _ *playerEraseReply) []byte {
-	return b
-}
-
-func playerEraseParseReply(b []byte, m *playerEraseReply) error {
-	*m = playerEraseReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEraseReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func troupeAppendSummary(b []byte, m *Summary, _ int) []byte {
 	if m.Gold != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Gold))
@@ -884,221 +677,6 @@ func troupeParseSummary(b []byte, m *Summary, depth int) error {
 		}
 		if i < 0 {
 			return wire.Refused("Summary 1:Gold 2:Mail", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateIdentity(b []byte, m *gate.Identity, depth int) []byte {
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 1)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0xa, 0)
-			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Device != "" {
-		b = wire.PutString(b, 0x12, m.Device)
-	}
-	if m.Level != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Level))
-	}
-	if m.Issued != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Issued))
-	}
-	if m.ListEdits {
-		b = append(b, 0x28, 1)
-	}
-	if m.Opened != 0 {
-		b = wire.PutVarint(b, 0x30, uint64(m.Opened))
-	}
-	if m.LastContact != 0 {
-		b = wire.PutVarint(b, 0x38, uint64(m.LastContact))
-	}
-	return b
-}
-
-func troupeParsegateIdentity(b []byte, m *gate.Identity, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-					return wire.InField("gateIdentity.Player", err)
-				}
-			}
-		case 0x12: // Device
-			m.Device, i = wire.StringAt(b, i)
-		case 0x18: // Level
-			m.Level = int32(v)
-			if uint64(m.Level) != v {
-				i = wire.BadRange
-			}
-		case 0x20: // Issued
-			m.Issued = int64(v)
-		case 0x28: // ListEdits
-			m.ListEdits = v != 0
-		case 0x30: // Opened
-			m.Opened = int64(v)
-		case 0x38: // LastContact
-			m.LastContact = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 7)
-		}
-		if i < 0 {
-			return wire.Refused("gateIdentity 1:Player 2:Device 3:Level 4:Issued 5:ListEdits 6:Opened 7:LastContact", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []byte {
-	if m.Change != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Change))
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 2)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x12, 0)
-			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 3)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x1a, 0)
-			b = troupeAppendgateIdentity(b, &m.Identity, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Reason != "" {
-		b = wire.PutString(b, 0x22, m.Reason)
-	}
-	return b
-}
-
-func troupeParsegateSessionEvent(b []byte, m *gate.SessionEvent, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Change
-			m.Change = gate.Change(v)
-			if uint64(m.Change) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Session
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Session", err)
-				}
-			}
-		case 0x1a: // Identity
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateIdentity(content, &m.Identity, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Identity", err)
-				}
-			}
-		case 0x22: // Reason
-			m.Reason, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionEvent 1:Change 2:Session 3:Identity 4:Reason", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionRef(b []byte, m *gate.SessionRef, _ int) []byte {
-	if m.Gate != "" {
-		b = wire.PutString(b, 0xa, m.Gate)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x10, m.ID)
-	}
-	return b
-}
-
-func troupeParsegateSessionRef(b []byte, m *gate.SessionRef, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Gate
-			m.Gate, i = wire.StringAt(b, i)
-		case 0x10: // ID
-			m.ID = v
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionRef 1:Gate 2:ID", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendtroupeRef(b []byte, m *troupe.Ref, _ int) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Node != "" {
-		b = wire.PutString(b, 0x12, m.Node)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.ID))
-	}
-	if m.Name != "" {
-		b = wire.PutString(b, 0x22, m.Name)
-	}
-	return b
-}
-
-func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x12: // Node
-			m.Node, i = wire.StringAt(b, i)
-		case 0x18: // ID
-			m.ID = int64(v)
-		case 0x22: // Name
-			m.Name, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("troupeRef 1:Kind 2:Node 3:ID 4:Name", tag, i)
 		}
 	}
 	return nil

@@ -10,7 +10,9 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/gatewire"
 	room2 "github.com/troupe-go/troupe/gate/room"
+	"github.com/troupe-go/troupe/gate/room/roomwire"
 	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/wire"
 )
@@ -40,48 +42,6 @@ func (r ArenaRef) With(ctx context.Context) ArenaRef {
 	return ArenaRef{r.Handle.With(ctx)}
 }
 
-// RoomCommand calls the handler Arena.RoomCommand and waits for its reply.
-//
-// RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
-// place if the room has commands. Games do not call it.
-func (r ArenaRef) RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &arenaRoomCommand, arenaRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
-	return reply.Reply, err
-}
-
-// SendRoomCommand sends a one-way message to Arena.RoomCommand without waiting.
-func (r ArenaRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay bool) error {
-	return troupe.Post(r.Handle, &arenaRoomCommand, arenaRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
-}
-
-// AbortRoom calls the handler Arena.AbortRoom and waits for its reply.
-//
-// AbortRoom ends the game without results: each player that has none yet gets a Result with
-// Aborted. Operators call it in the console, and the game may call it too. It does nothing after
-// the room has ended.
-func (r ArenaRef) AbortRoom(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &arenaAbortRoom, arenaAbortRoomArgs{})
-	return err
-}
-
-// SendAbortRoom sends a one-way message to Arena.AbortRoom without waiting.
-func (r ArenaRef) SendAbortRoom() error {
-	return troupe.Post(r.Handle, &arenaAbortRoom, arenaAbortRoomArgs{})
-}
-
-// RoomMessage calls the handler Arena.RoomMessage and waits for its reply.
-//
-// RoomMessage receives the messages of this package. Games do not call it.
-func (r ArenaRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &arenaRoomMessage, arenaRoomMessageArgs{Data: data})
-	return reply.Reply, err
-}
-
-// SendRoomMessage sends a one-way message to Arena.RoomMessage without waiting.
-func (r ArenaRef) SendRoomMessage(data []byte) error {
-	return troupe.Post(r.Handle, &arenaRoomMessage, arenaRoomMessageArgs{Data: data})
-}
-
 // Steer calls the handler Arena.Steer and waits for its reply.
 //
 // Steer sets the direction of the caller's runner. A length of 1 or more is full speed.
@@ -96,13 +56,54 @@ func (r ArenaRef) SendSteer(seat room2.Seat, x float32, y float32) error {
 	return troupe.Post(r.Handle, &arenaSteer, arenaSteerArgs{Seat: seat, X: x, Y: y})
 }
 
+// RoomCommand calls the handler Arena.RoomCommand and waits for its reply.
+//
+// RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
+// place if the room has commands. Games do not call it.
+func (r ArenaRef) RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error) {
+	return roomwire.CallRoomRoomCommand(ctx, r.Handle, &arenaRoomCommand, pass, method, args, oneWay)
+}
+
+// SendRoomCommand sends a one-way message to Arena.RoomCommand without waiting.
+func (r ArenaRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay bool) error {
+	return roomwire.SendRoomRoomCommand(r.Handle, &arenaRoomCommand, pass, method, args, oneWay)
+}
+
+// AbortRoom calls the handler Arena.AbortRoom and waits for its reply.
+//
+// AbortRoom ends the game without results: each player that has none yet gets a Result with
+// Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
+// nothing after the room has ended, unless the room is paused.
+//
+// A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+func (r ArenaRef) AbortRoom(ctx context.Context) error {
+	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &arenaAbortRoom)
+}
+
+// SendAbortRoom sends a one-way message to Arena.AbortRoom without waiting.
+func (r ArenaRef) SendAbortRoom() error {
+	return roomwire.SendRoomAbortRoom(r.Handle, &arenaAbortRoom)
+}
+
+// RoomMessage calls the handler Arena.RoomMessage and waits for its reply.
+//
+// RoomMessage receives the messages of this package. Games do not call it.
+func (r ArenaRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
+	return roomwire.CallRoomRoomMessage(ctx, r.Handle, &arenaRoomMessage, data)
+}
+
+// SendRoomMessage sends a one-way message to Arena.RoomMessage without waiting.
+func (r ArenaRef) SendRoomMessage(data []byte) error {
+	return roomwire.SendRoomRoomMessage(r.Handle, &arenaRoomMessage, data)
+}
+
 // arenaHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type arenaHandlers interface {
+	Steer(ctx context.Context, seat room2.Seat, x float32, y float32) error
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
-	Steer(ctx context.Context, seat room2.Seat, x float32, y float32) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
@@ -114,116 +115,40 @@ var arenaMethods = []troupe.AnyMethod{&arenaSteer, &arenaRoomCommand, &arenaAbor
 // TroupeMethods implements troupe.Dispatcher.
 func (*Arena) TroupeMethods() []troupe.AnyMethod { return arenaMethods }
 
-type arenaRoomCommandArgs struct {
-	Pass   int64  `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-	OneWay bool   `troupe:"4"`
-}
-
-type arenaRoomCommandReply struct {
-	Reply []byte `troupe:"1"`
-}
-
-var arenaRoomCommand = troupe.Method[arenaRoomCommandArgs, arenaRoomCommandReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomCommand",
-		Number:   2,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"pass", "method", "args", "oneWay"},
-		Secret:   []string{"args"},
-	},
-	Invoke:      arenaInvokeRoomCommand,
-	AppendArgs:  arenaRoomCommandAppendArgs,
-	ParseArgs:   arenaRoomCommandParseArgs,
-	AppendReply: arenaRoomCommandAppendReply,
-	ParseReply:  arenaRoomCommandParseReply,
-}
-
-func arenaInvokeRoomCommand(ctx context.Context, self any, args *arenaRoomCommandArgs, reply *arenaRoomCommandReply) (err error) {
-	reply.Reply, err = room2.Dispatch(ctx, self, arenaCommands, args.Pass, args.Method, args.Args, args.OneWay)
-	return err
-}
-
-type arenaAbortRoomArgs struct {
-}
-
-type arenaAbortRoomReply struct {
-}
-
-var arenaAbortRoom = troupe.Method[arenaAbortRoomArgs, arenaAbortRoomReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:    "AbortRoom",
-		Number:  3,
-		Access:  troupe.AccessServer,
-		Support: true,
-	},
-	Invoke:      arenaInvokeAbortRoom,
-	AppendArgs:  arenaAbortRoomAppendArgs,
-	ParseArgs:   arenaAbortRoomParseArgs,
-	AppendReply: arenaAbortRoomAppendReply,
-	ParseReply:  arenaAbortRoomParseReply,
-}
-
-func arenaInvokeAbortRoom(ctx context.Context, self any, _ *arenaAbortRoomArgs, _ *arenaAbortRoomReply) (err error) {
-	err = self.(arenaHandlers).AbortRoom(ctx)
-	return err
-}
-
-type arenaRoomMessageArgs struct {
-	Data []byte `troupe:"1"`
-}
-
-type arenaRoomMessageReply struct {
-	Reply []byte `troupe:"1"`
-}
-
-var arenaRoomMessage = troupe.Method[arenaRoomMessageArgs, arenaRoomMessageReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomMessage",
-		Number:   4,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"data"},
-	},
-	Invoke:      arenaInvokeRoomMessage,
-	AppendArgs:  arenaRoomMessageAppendArgs,
-	ParseArgs:   arenaRoomMessageParseArgs,
-	AppendReply: arenaRoomMessageAppendReply,
-	ParseReply:  arenaRoomMessageParseReply,
-}
-
-func arenaInvokeRoomMessage(ctx context.Context, self any, args *arenaRoomMessageArgs, reply *arenaRoomMessageReply) (err error) {
-	reply.Reply, err = self.(arenaHandlers).RoomMessage(ctx, args.Data)
-	return err
-}
-
 type arenaSteerArgs struct {
 	Seat room2.Seat `troupe:"1"`
 	X    float32    `troupe:"2"`
 	Y    float32    `troupe:"3"`
 }
 
-type arenaSteerReply struct {
-}
-
-var arenaSteer = troupe.Method[arenaSteerArgs, arenaSteerReply]{
+var arenaSteer = troupe.Method[arenaSteerArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Steer",
 		Number:   1,
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"seat", "x", "y"},
 	},
-	Invoke:      arenaInvokeSteer,
+	Invoke: func(ctx context.Context, self any, args *arenaSteerArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.Seat, 1, func() error { return arenaInvokeSteer(ctx, self, args, reply) })
+	},
 	AppendArgs:  arenaSteerAppendArgs,
 	ParseArgs:   arenaSteerParseArgs,
-	AppendReply: arenaSteerAppendReply,
-	ParseReply:  arenaSteerParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func arenaInvokeSteer(ctx context.Context, self any, args *arenaSteerArgs, _ *arenaSteerReply) (err error) {
+func arenaInvokeSteer(ctx context.Context, self any, args *arenaSteerArgs, _ *wire.Empty) (err error) {
 	err = self.(arenaHandlers).Steer(ctx, args.Seat, args.X, args.Y)
 	return err
 }
+
+var arenaRoomCommand = troupe.InheritedMethod{Number: 2, New: func(number int32) troupe.AnyMethod {
+	return roomwire.NewRoomRoomCommand(number, arenaCommands)
+}}
+
+var arenaAbortRoom = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomAbortRoom}
+
+var arenaRoomMessage = troupe.InheritedMethod{Number: 4, New: roomwire.NewRoomRoomMessage}
 
 // arenaCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
 func arenaCommands(ctx context.Context, self any, seat room2.Seat, method int32, args []byte) ([]byte, error) {
@@ -237,6 +162,32 @@ func arenaCommands(ctx context.Context, self any, seat room2.Seat, method int32,
 		return nil, arenaInvokeSteer(ctx, self, &parsed, nil)
 	}
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "arena", method)
+}
+
+// ArenaOfSeatRef passes commands from a player's actor to that player's seat.
+type ArenaOfSeatRef struct {
+	player troupe.Caller
+}
+
+// ArenaOfSeat returns a reference to the seat of an actor that embeds room.Player. Use it on that actor's turn.
+// Its commands fail with room.ErrNoSeat unless the player has a seat in a running room of kind "arena".
+func ArenaOfSeat(player troupe.Caller) ArenaOfSeatRef { return ArenaOfSeatRef{player} }
+
+// Steer calls the command Arena.Steer and waits for its reply.
+func (r ArenaOfSeatRef) Steer(ctx context.Context, x float32, y float32) error {
+	_, err := room2.CallSeat(ctx, r.player, "arena", 1, arenaSteerAppendArgs(nil, &arenaSteerArgs{X: x, Y: y}), false)
+	return err
+}
+
+// SendSteer sends the command Arena.Steer without waiting. The room drops the command's error.
+func (r ArenaOfSeatRef) SendSteer(x float32, y float32) error {
+	encoded := arenaSteerAppendArgs(nil, &arenaSteerArgs{X: x, Y: y})
+	err := arenaSteerParseArgs(encoded, new(arenaSteerArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Steer: %w", troupe.ErrEncoding, err)
+	}
+	_, err = room2.CallSeat(context.Background(), r.player, "arena", 1, encoded, true)
+	return err
 }
 
 // PlayerRef is a typed reference to one actor of kind "player".
@@ -264,161 +215,6 @@ func (r PlayerRef) With(ctx context.Context) PlayerRef {
 	return PlayerRef{r.Handle.With(ctx)}
 }
 
-// RoomCall calls the handler Player.RoomCall and waits for its reply.
-//
-// RoomCall passes a command to the player's room, and returns its reply. Generated clients call it.
-func (r PlayerRef) RoomCall(ctx context.Context, kind string, method int32, args []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerRoomCall, playerRoomCallArgs{Kind: kind, Method: method, Args: args})
-	return reply.Reply, err
-}
-
-// SendRoomCall sends a one-way message to Player.RoomCall without waiting.
-func (r PlayerRef) SendRoomCall(kind string, method int32, args []byte) error {
-	return troupe.Post(r.Handle, &playerRoomCall, playerRoomCallArgs{Kind: kind, Method: method, Args: args})
-}
-
-// RoomSend calls the handler Player.RoomSend and waits for its reply.
-//
-// RoomSend passes a command to the player's room without waiting. Generated clients call it.
-func (r PlayerRef) RoomSend(ctx context.Context, kind string, method int32, args []byte) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerRoomSend, playerRoomSendArgs{Kind: kind, Method: method, Args: args})
-	return err
-}
-
-// SendRoomSend sends a one-way message to Player.RoomSend without waiting.
-func (r PlayerRef) SendRoomSend(kind string, method int32, args []byte) error {
-	return troupe.Post(r.Handle, &playerRoomSend, playerRoomSendArgs{Kind: kind, Method: method, Args: args})
-}
-
-// Leave calls the handler Player.Leave and waits for its reply.
-//
-// Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
-// Gone, and gets its result. A party's search ends for all its members. The player stays in its party.
-// If a match has just been found, Leave fails with matchmaking.ErrMatched.
-func (r PlayerRef) Leave(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerLeave, playerLeaveArgs{})
-	return err
-}
-
-// SendLeave sends a one-way message to Player.Leave without waiting.
-func (r PlayerRef) SendLeave() error {
-	return troupe.Post(r.Handle, &playerLeave, playerLeaveArgs{})
-}
-
-// Erase calls the handler Player.Erase and waits for its reply.
-//
-// Erase removes the player from its queue, rooms and party, and deletes Doc. Package account calls
-// it. A game with other data declares its own Erase, and calls this method last.
-func (r PlayerRef) Erase(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerErase, playerEraseArgs{})
-	return err
-}
-
-// SendErase sends a one-way message to Player.Erase without waiting.
-func (r PlayerRef) SendErase() error {
-	return troupe.Post(r.Handle, &playerErase, playerEraseArgs{})
-}
-
-// RoomMessage calls the handler Player.RoomMessage and waits for its reply.
-//
-// RoomMessage receives the messages of this package. Games do not call it.
-func (r PlayerRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerRoomMessage, playerRoomMessageArgs{Data: data})
-	return reply.Reply, err
-}
-
-// SendRoomMessage sends a one-way message to Player.RoomMessage without waiting.
-func (r PlayerRef) SendRoomMessage(data []byte) error {
-	return troupe.Post(r.Handle, &playerRoomMessage, playerRoomMessageArgs{Data: data})
-}
-
-// CreateParty calls the handler Player.CreateParty and waits for its reply.
-//
-// CreateParty creates a party with the player as its leader, and returns its invitation code. For a
-// player who is in a party, it returns the code of that party. The code is also in State.Party.
-//
-// CreateParty fails with ErrTooManyAttempts.
-func (r PlayerRef) CreateParty(ctx context.Context) (string, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerCreateParty, playerCreatePartyArgs{})
-	return reply.Code, err
-}
-
-// SendCreateParty sends a one-way message to Player.CreateParty without waiting.
-func (r PlayerRef) SendCreateParty() error {
-	return troupe.Post(r.Handle, &playerCreateParty, playerCreatePartyArgs{})
-}
-
-// JoinParty calls the handler Player.JoinParty and waits for its reply.
-//
-// JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
-// hyphens in the code do not matter.
-//
-// JoinParty fails with ErrNoParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
-func (r PlayerRef) JoinParty(ctx context.Context, code string) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerJoinParty, playerJoinPartyArgs{Code: code})
-	return err
-}
-
-// SendJoinParty sends a one-way message to Player.JoinParty without waiting.
-func (r PlayerRef) SendJoinParty(code string) error {
-	return troupe.Post(r.Handle, &playerJoinParty, playerJoinPartyArgs{Code: code})
-}
-
-// LeaveParty calls the handler Player.LeaveParty and waits for its reply.
-//
-// LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
-func (r PlayerRef) LeaveParty(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerLeaveParty, playerLeavePartyArgs{})
-	return err
-}
-
-// SendLeaveParty sends a one-way message to Player.LeaveParty without waiting.
-func (r PlayerRef) SendLeaveParty() error {
-	return troupe.Post(r.Handle, &playerLeaveParty, playerLeavePartyArgs{})
-}
-
-// RemoveFromParty calls the handler Player.RemoveFromParty and waits for its reply.
-//
-// RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
-//
-// RemoveFromParty fails with ErrNoParty or ErrNotLeader.
-func (r PlayerRef) RemoveFromParty(ctx context.Context, member int32) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerRemoveFromParty, playerRemoveFromPartyArgs{Member: member})
-	return err
-}
-
-// SendRemoveFromParty sends a one-way message to Player.RemoveFromParty without waiting.
-func (r PlayerRef) SendRemoveFromParty(member int32) error {
-	return troupe.Post(r.Handle, &playerRemoveFromParty, playerRemoveFromPartyArgs{Member: member})
-}
-
-// Matchmaking calls the handler Player.Matchmaking and waits for its reply.
-//
-// Matchmaking receives the events of package matchmaking.
-func (r PlayerRef) Matchmaking(ctx context.Context, e matchmaking.Event) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerMatchmaking, playerMatchmakingArgs{E: e})
-	return err
-}
-
-// SendMatchmaking sends a one-way message to Player.Matchmaking without waiting.
-func (r PlayerRef) SendMatchmaking(e matchmaking.Event) error {
-	return troupe.Post(r.Handle, &playerMatchmaking, playerMatchmakingArgs{E: e})
-}
-
-// AbortRoom calls the handler Player.AbortRoom and waits for its reply.
-//
-// AbortRoom aborts the player's room; see Room.AbortRoom. Operators call it in the console. If the
-// room fails, AbortRoom still frees this player's seat, and returns the room's error.
-func (r PlayerRef) AbortRoom(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerAbortRoom, playerAbortRoomArgs{})
-	return err
-}
-
-// SendAbortRoom sends a one-way message to Player.AbortRoom without waiting.
-func (r PlayerRef) SendAbortRoom() error {
-	return troupe.Post(r.Handle, &playerAbortRoom, playerAbortRoomArgs{})
-}
-
 // AddGold calls the handler Player.AddGold and waits for its reply.
 //
 // AddGold pays the reward of a level.
@@ -442,13 +238,13 @@ func (r PlayerRef) StepAddGold(gold int64) troupe.Step {
 //
 // Number returns the player's ID.
 func (r PlayerRef) Number(ctx context.Context) (int64, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerNumber, playerNumberArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerNumber, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendNumber sends a one-way message to Player.Number without waiting.
 func (r PlayerRef) SendNumber() error {
-	return troupe.Post(r.Handle, &playerNumber, playerNumberArgs{})
+	return troupe.Post(r.Handle, &playerNumber, wire.Empty{})
 }
 
 // Session calls the handler Player.Session and waits for its reply.
@@ -481,26 +277,26 @@ func (r PlayerRef) SendRename(name string) error {
 //
 // PlayRanked searches for a match, together with the player's party.
 func (r PlayerRef) PlayRanked(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerPlayRanked, playerPlayRankedArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerPlayRanked, wire.Empty{})
 	return err
 }
 
 // SendPlayRanked sends a one-way message to Player.PlayRanked without waiting.
 func (r PlayerRef) SendPlayRanked() error {
-	return troupe.Post(r.Handle, &playerPlayRanked, playerPlayRankedArgs{})
+	return troupe.Post(r.Handle, &playerPlayRanked, wire.Empty{})
 }
 
 // PlayPrivate calls the handler Player.PlayPrivate and waits for its reply.
 //
 // PlayPrivate opens an arena for the player's party, or for the player alone.
 func (r PlayerRef) PlayPrivate(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerPlayPrivate, playerPlayPrivateArgs{})
+	_, err := troupe.Invoke(ctx, r.Handle, &playerPlayPrivate, wire.Empty{})
 	return err
 }
 
 // SendPlayPrivate sends a one-way message to Player.PlayPrivate without waiting.
 func (r PlayerRef) SendPlayPrivate() error {
-	return troupe.Post(r.Handle, &playerPlayPrivate, playerPlayPrivateArgs{})
+	return troupe.Post(r.Handle, &playerPlayPrivate, wire.Empty{})
 }
 
 // Watch calls the handler Player.Watch and waits for its reply.
@@ -520,18 +316,172 @@ func (r PlayerRef) SendWatch(key string) error {
 //
 // Top returns the best five players of the week.
 func (r PlayerRef) Top(ctx context.Context) ([]Standing, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerTop, playerTopArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerTop, wire.Empty{})
 	return reply.Lines, err
 }
 
 // SendTop sends a one-way message to Player.Top without waiting.
 func (r PlayerRef) SendTop() error {
-	return troupe.Post(r.Handle, &playerTop, playerTopArgs{})
+	return troupe.Post(r.Handle, &playerTop, wire.Empty{})
+}
+
+// RoomCall calls the handler Player.RoomCall and waits for its reply.
+//
+// RoomCall passes a command to the player's room, and returns its reply. Generated clients call it.
+func (r PlayerRef) RoomCall(ctx context.Context, kind string, method int32, args []byte) ([]byte, error) {
+	return roomwire.CallPlayerRoomCall(ctx, r.Handle, &playerRoomCall, kind, method, args)
+}
+
+// SendRoomCall sends a one-way message to Player.RoomCall without waiting.
+func (r PlayerRef) SendRoomCall(kind string, method int32, args []byte) error {
+	return roomwire.SendPlayerRoomCall(r.Handle, &playerRoomCall, kind, method, args)
+}
+
+// RoomSend calls the handler Player.RoomSend and waits for its reply.
+//
+// RoomSend passes a command to the player's room without waiting. Generated clients call it.
+func (r PlayerRef) RoomSend(ctx context.Context, kind string, method int32, args []byte) error {
+	return roomwire.CallPlayerRoomSend(ctx, r.Handle, &playerRoomSend, kind, method, args)
+}
+
+// SendRoomSend sends a one-way message to Player.RoomSend without waiting.
+func (r PlayerRef) SendRoomSend(kind string, method int32, args []byte) error {
+	return roomwire.SendPlayerRoomSend(r.Handle, &playerRoomSend, kind, method, args)
+}
+
+// Leave calls the handler Player.Leave and waits for its reply.
+//
+// Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
+// Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
+// If a match has just been found, Leave fails with matchmaking.ErrMatched.
+func (r PlayerRef) Leave(ctx context.Context) error {
+	return roomwire.CallPlayerLeave(ctx, r.Handle, &playerLeave)
+}
+
+// SendLeave sends a one-way message to Player.Leave without waiting.
+func (r PlayerRef) SendLeave() error {
+	return roomwire.SendPlayerLeave(r.Handle, &playerLeave)
+}
+
+// Erase calls the handler Player.Erase and waits for its reply.
+//
+// Erase removes the player from its queue, rooms and party, and deletes Doc. Package account calls
+// it. A game with other data declares its own Erase, and calls this method last.
+func (r PlayerRef) Erase(ctx context.Context) error {
+	return roomwire.CallPlayerErase(ctx, r.Handle, &playerErase)
+}
+
+// SendErase sends a one-way message to Player.Erase without waiting.
+func (r PlayerRef) SendErase() error {
+	return roomwire.SendPlayerErase(r.Handle, &playerErase)
+}
+
+// RoomMessage calls the handler Player.RoomMessage and waits for its reply.
+//
+// RoomMessage receives the messages of this package. Games do not call it.
+func (r PlayerRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
+	return roomwire.CallPlayerRoomMessage(ctx, r.Handle, &playerRoomMessage, data)
+}
+
+// SendRoomMessage sends a one-way message to Player.RoomMessage without waiting.
+func (r PlayerRef) SendRoomMessage(data []byte) error {
+	return roomwire.SendPlayerRoomMessage(r.Handle, &playerRoomMessage, data)
+}
+
+// CreateParty calls the handler Player.CreateParty and waits for its reply.
+//
+// CreateParty creates a party with the player as its leader, and returns its invitation code. For a
+// player who is in a party, it returns the code of that party. The code is also in State.Party.
+//
+// CreateParty fails with ErrTooManyAttempts.
+func (r PlayerRef) CreateParty(ctx context.Context) (string, error) {
+	return roomwire.CallPlayerCreateParty(ctx, r.Handle, &playerCreateParty)
+}
+
+// SendCreateParty sends a one-way message to Player.CreateParty without waiting.
+func (r PlayerRef) SendCreateParty() error {
+	return roomwire.SendPlayerCreateParty(r.Handle, &playerCreateParty)
+}
+
+// JoinParty calls the handler Player.JoinParty and waits for its reply.
+//
+// JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
+// hyphens in the code do not matter.
+//
+// JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
+func (r PlayerRef) JoinParty(ctx context.Context, code string) error {
+	return roomwire.CallPlayerJoinParty(ctx, r.Handle, &playerJoinParty, code)
+}
+
+// SendJoinParty sends a one-way message to Player.JoinParty without waiting.
+func (r PlayerRef) SendJoinParty(code string) error {
+	return roomwire.SendPlayerJoinParty(r.Handle, &playerJoinParty, code)
+}
+
+// LeaveParty calls the handler Player.LeaveParty and waits for its reply.
+//
+// LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
+func (r PlayerRef) LeaveParty(ctx context.Context) error {
+	return roomwire.CallPlayerLeaveParty(ctx, r.Handle, &playerLeaveParty)
+}
+
+// SendLeaveParty sends a one-way message to Player.LeaveParty without waiting.
+func (r PlayerRef) SendLeaveParty() error {
+	return roomwire.SendPlayerLeaveParty(r.Handle, &playerLeaveParty)
+}
+
+// RemoveFromParty calls the handler Player.RemoveFromParty and waits for its reply.
+//
+// RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
+// That player cannot join this party again.
+//
+// RemoveFromParty fails with ErrNoParty or ErrNotLeader.
+func (r PlayerRef) RemoveFromParty(ctx context.Context, member int32) error {
+	return roomwire.CallPlayerRemoveFromParty(ctx, r.Handle, &playerRemoveFromParty, member)
+}
+
+// SendRemoveFromParty sends a one-way message to Player.RemoveFromParty without waiting.
+func (r PlayerRef) SendRemoveFromParty(member int32) error {
+	return roomwire.SendPlayerRemoveFromParty(r.Handle, &playerRemoveFromParty, member)
+}
+
+// Matchmaking calls the handler Player.Matchmaking and waits for its reply.
+//
+// Matchmaking receives the events of package matchmaking.
+func (r PlayerRef) Matchmaking(ctx context.Context, e matchmaking.Event) error {
+	return roomwire.CallPlayerMatchmaking(ctx, r.Handle, &playerMatchmaking, e)
+}
+
+// SendMatchmaking sends a one-way message to Player.Matchmaking without waiting.
+func (r PlayerRef) SendMatchmaking(e matchmaking.Event) error {
+	return roomwire.SendPlayerMatchmaking(r.Handle, &playerMatchmaking, e)
+}
+
+// AbortRoom calls the handler Player.AbortRoom and waits for its reply.
+//
+// AbortRoom aborts the player's room; see Room.AbortRoom. Operators call it in the console. If the
+// room fails, AbortRoom still frees this player's seat, and returns the room's error. A seat with a
+// stake is freed only if the database has that seat.
+func (r PlayerRef) AbortRoom(ctx context.Context) error {
+	return roomwire.CallPlayerAbortRoom(ctx, r.Handle, &playerAbortRoom)
+}
+
+// SendAbortRoom sends a one-way message to Player.AbortRoom without waiting.
+func (r PlayerRef) SendAbortRoom() error {
+	return roomwire.SendPlayerAbortRoom(r.Handle, &playerAbortRoom)
 }
 
 // playerHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type playerHandlers interface {
+	AddGold(ctx context.Context, gold int64) error
+	Number(ctx context.Context) (int64, error)
+	Session(ctx context.Context, e gate.SessionEvent) error
+	Rename(ctx context.Context, name string) error
+	PlayRanked(ctx context.Context) error
+	PlayPrivate(ctx context.Context) error
+	Watch(ctx context.Context, key string) error
+	Top(ctx context.Context) ([]Standing, error)
 	RoomCall(ctx context.Context, kind string, method int32, args []byte) ([]byte, error)
 	RoomSend(ctx context.Context, kind string, method int32, args []byte) error
 	Leave(ctx context.Context) error
@@ -543,14 +493,6 @@ type playerHandlers interface {
 	RemoveFromParty(ctx context.Context, member int32) error
 	Matchmaking(ctx context.Context, e matchmaking.Event) error
 	AbortRoom(ctx context.Context) error
-	AddGold(ctx context.Context, gold int64) error
-	Number(ctx context.Context) (int64, error)
-	Session(ctx context.Context, e gate.SessionEvent) error
-	Rename(ctx context.Context, name string) error
-	PlayRanked(ctx context.Context) error
-	PlayPrivate(ctx context.Context) error
-	Watch(ctx context.Context, key string) error
-	Top(ctx context.Context) ([]Standing, error)
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
@@ -562,304 +504,11 @@ var playerMethods = []troupe.AnyMethod{&playerRename, &playerPlayRanked, &player
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
 
-type playerRoomCallArgs struct {
-	Kind   string `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-}
-
-type playerRoomCallReply struct {
-	Reply []byte `troupe:"1"`
-}
-
-var playerRoomCall = troupe.Method[playerRoomCallArgs, playerRoomCallReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:      "RoomCall",
-		Number:    16382,
-		Access:    troupe.AccessClient,
-		ArgNames:  []string{"kind", "method", "args"},
-		Secret:    []string{"args"},
-		NoHistory: true,
-	},
-	Invoke:      playerInvokeRoomCall,
-	AppendArgs:  playerRoomCallAppendArgs,
-	ParseArgs:   playerRoomCallParseArgs,
-	AppendReply: playerRoomCallAppendReply,
-	ParseReply:  playerRoomCallParseReply,
-}
-
-func playerInvokeRoomCall(ctx context.Context, self any, args *playerRoomCallArgs, reply *playerRoomCallReply) (err error) {
-	reply.Reply, err = self.(playerHandlers).RoomCall(ctx, args.Kind, args.Method, args.Args)
-	return err
-}
-
-type playerRoomSendArgs struct {
-	Kind   string `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-}
-
-type playerRoomSendReply struct {
-}
-
-var playerRoomSend = troupe.Method[playerRoomSendArgs, playerRoomSendReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:      "RoomSend",
-		Number:    16383,
-		Access:    troupe.AccessClient,
-		ArgNames:  []string{"kind", "method", "args"},
-		Secret:    []string{"args"},
-		NoHistory: true,
-	},
-	Invoke:      playerInvokeRoomSend,
-	AppendArgs:  playerRoomSendAppendArgs,
-	ParseArgs:   playerRoomSendParseArgs,
-	AppendReply: playerRoomSendAppendReply,
-	ParseReply:  playerRoomSendParseReply,
-}
-
-func playerInvokeRoomSend(ctx context.Context, self any, args *playerRoomSendArgs, _ *playerRoomSendReply) (err error) {
-	err = self.(playerHandlers).RoomSend(ctx, args.Kind, args.Method, args.Args)
-	return err
-}
-
-type playerLeaveArgs struct {
-}
-
-type playerLeaveReply struct {
-}
-
-var playerLeave = troupe.Method[playerLeaveArgs, playerLeaveReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "Leave",
-		Number: 7,
-		Access: troupe.AccessClient,
-	},
-	Invoke:      playerInvokeLeave,
-	AppendArgs:  playerLeaveAppendArgs,
-	ParseArgs:   playerLeaveParseArgs,
-	AppendReply: playerLeaveAppendReply,
-	ParseReply:  playerLeaveParseReply,
-}
-
-func playerInvokeLeave(ctx context.Context, self any, _ *playerLeaveArgs, _ *playerLeaveReply) (err error) {
-	err = self.(playerHandlers).Leave(ctx)
-	return err
-}
-
-type playerEraseArgs struct {
-}
-
-type playerEraseReply struct {
-}
-
-var playerErase = troupe.Method[playerEraseArgs, playerEraseReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "Erase",
-		Number: 8,
-		Access: troupe.AccessServer,
-	},
-	Invoke:      playerInvokeErase,
-	AppendArgs:  playerEraseAppendArgs,
-	ParseArgs:   playerEraseParseArgs,
-	AppendReply: playerEraseAppendReply,
-	ParseReply:  playerEraseParseReply,
-}
-
-func playerInvokeErase(ctx context.Context, self any, _ *playerEraseArgs, _ *playerEraseReply) (err error) {
-	err = self.(playerHandlers).Erase(ctx)
-	return err
-}
-
-type playerRoomMessageArgs struct {
-	Data []byte `troupe:"1"`
-}
-
-type playerRoomMessageReply struct {
-	Reply []byte `troupe:"1"`
-}
-
-var playerRoomMessage = troupe.Method[playerRoomMessageArgs, playerRoomMessageReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomMessage",
-		Number:   9,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"data"},
-	},
-	Invoke:      playerInvokeRoomMessage,
-	AppendArgs:  playerRoomMessageAppendArgs,
-	ParseArgs:   playerRoomMessageParseArgs,
-	AppendReply: playerRoomMessageAppendReply,
-	ParseReply:  playerRoomMessageParseReply,
-}
-
-func playerInvokeRoomMessage(ctx context.Context, self any, args *playerRoomMessageArgs, reply *playerRoomMessageReply) (err error) {
-	reply.Reply, err = self.(playerHandlers).RoomMessage(ctx, args.Data)
-	return err
-}
-
-type playerCreatePartyArgs struct {
-}
-
-type playerCreatePartyReply struct {
-	Code string `troupe:"1"`
-}
-
-var playerCreateParty = troupe.Method[playerCreatePartyArgs, playerCreatePartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "CreateParty",
-		Number: 10,
-		Access: troupe.AccessClient,
-	},
-	Invoke:      playerInvokeCreateParty,
-	AppendArgs:  playerCreatePartyAppendArgs,
-	ParseArgs:   playerCreatePartyParseArgs,
-	AppendReply: playerCreatePartyAppendReply,
-	ParseReply:  playerCreatePartyParseReply,
-}
-
-func playerInvokeCreateParty(ctx context.Context, self any, _ *playerCreatePartyArgs, reply *playerCreatePartyReply) (err error) {
-	reply.Code, err = self.(playerHandlers).CreateParty(ctx)
-	return err
-}
-
-type playerJoinPartyArgs struct {
-	Code string `troupe:"1"`
-}
-
-type playerJoinPartyReply struct {
-}
-
-var playerJoinParty = troupe.Method[playerJoinPartyArgs, playerJoinPartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "JoinParty",
-		Number:   11,
-		Access:   troupe.AccessClient,
-		MaxBytes: 256,
-		ArgNames: []string{"code"},
-		Secret:   []string{"code"},
-	},
-	Invoke:      playerInvokeJoinParty,
-	AppendArgs:  playerJoinPartyAppendArgs,
-	ParseArgs:   playerJoinPartyParseArgs,
-	AppendReply: playerJoinPartyAppendReply,
-	ParseReply:  playerJoinPartyParseReply,
-}
-
-func playerInvokeJoinParty(ctx context.Context, self any, args *playerJoinPartyArgs, _ *playerJoinPartyReply) (err error) {
-	err = self.(playerHandlers).JoinParty(ctx, args.Code)
-	return err
-}
-
-type playerLeavePartyArgs struct {
-}
-
-type playerLeavePartyReply struct {
-}
-
-var playerLeaveParty = troupe.Method[playerLeavePartyArgs, playerLeavePartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "LeaveParty",
-		Number: 12,
-		Access: troupe.AccessClient,
-	},
-	Invoke:      playerInvokeLeaveParty,
-	AppendArgs:  playerLeavePartyAppendArgs,
-	ParseArgs:   playerLeavePartyParseArgs,
-	AppendReply: playerLeavePartyAppendReply,
-	ParseReply:  playerLeavePartyParseReply,
-}
-
-func playerInvokeLeaveParty(ctx context.Context, self any, _ *playerLeavePartyArgs, _ *playerLeavePartyReply) (err error) {
-	err = self.(playerHandlers).LeaveParty(ctx)
-	return err
-}
-
-type playerRemoveFromPartyArgs struct {
-	Member int32 `troupe:"1"`
-}
-
-type playerRemoveFromPartyReply struct {
-}
-
-var playerRemoveFromParty = troupe.Method[playerRemoveFromPartyArgs, playerRemoveFromPartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RemoveFromParty",
-		Number:   13,
-		Access:   troupe.AccessClient,
-		ArgNames: []string{"member"},
-	},
-	Invoke:      playerInvokeRemoveFromParty,
-	AppendArgs:  playerRemoveFromPartyAppendArgs,
-	ParseArgs:   playerRemoveFromPartyParseArgs,
-	AppendReply: playerRemoveFromPartyAppendReply,
-	ParseReply:  playerRemoveFromPartyParseReply,
-}
-
-func playerInvokeRemoveFromParty(ctx context.Context, self any, args *playerRemoveFromPartyArgs, _ *playerRemoveFromPartyReply) (err error) {
-	err = self.(playerHandlers).RemoveFromParty(ctx, args.Member)
-	return err
-}
-
-type playerMatchmakingArgs struct {
-	E matchmaking.Event `troupe:"1"`
-}
-
-type playerMatchmakingReply struct {
-}
-
-var playerMatchmaking = troupe.Method[playerMatchmakingArgs, playerMatchmakingReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Matchmaking",
-		Number:   14,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"e"},
-	},
-	Invoke:      playerInvokeMatchmaking,
-	AppendArgs:  playerMatchmakingAppendArgs,
-	ParseArgs:   playerMatchmakingParseArgs,
-	AppendReply: playerMatchmakingAppendReply,
-	ParseReply:  playerMatchmakingParseReply,
-}
-
-func playerInvokeMatchmaking(ctx context.Context, self any, args *playerMatchmakingArgs, _ *playerMatchmakingReply) (err error) {
-	err = self.(playerHandlers).Matchmaking(ctx, args.E)
-	return err
-}
-
-type playerAbortRoomArgs struct {
-}
-
-type playerAbortRoomReply struct {
-}
-
-var playerAbortRoom = troupe.Method[playerAbortRoomArgs, playerAbortRoomReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:    "AbortRoom",
-		Number:  15,
-		Access:  troupe.AccessServer,
-		Support: true,
-	},
-	Invoke:      playerInvokeAbortRoom,
-	AppendArgs:  playerAbortRoomAppendArgs,
-	ParseArgs:   playerAbortRoomParseArgs,
-	AppendReply: playerAbortRoomAppendReply,
-	ParseReply:  playerAbortRoomParseReply,
-}
-
-func playerInvokeAbortRoom(ctx context.Context, self any, _ *playerAbortRoomArgs, _ *playerAbortRoomReply) (err error) {
-	err = self.(playerHandlers).AbortRoom(ctx)
-	return err
-}
-
 type playerAddGoldArgs struct {
 	Gold int64 `troupe:"1"`
 }
 
-type playerAddGoldReply struct {
-}
-
-var playerAddGold = troupe.Method[playerAddGoldArgs, playerAddGoldReply]{
+var playerAddGold = troupe.Method[playerAddGoldArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "AddGold",
 		Number:   16,
@@ -870,36 +519,33 @@ var playerAddGold = troupe.Method[playerAddGoldArgs, playerAddGoldReply]{
 	Invoke:      playerInvokeAddGold,
 	AppendArgs:  playerAddGoldAppendArgs,
 	ParseArgs:   playerAddGoldParseArgs,
-	AppendReply: playerAddGoldAppendReply,
-	ParseReply:  playerAddGoldParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeAddGold(ctx context.Context, self any, args *playerAddGoldArgs, _ *playerAddGoldReply) (err error) {
+func playerInvokeAddGold(ctx context.Context, self any, args *playerAddGoldArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).AddGold(ctx, args.Gold)
 	return err
-}
-
-type playerNumberArgs struct {
 }
 
 type playerNumberReply struct {
 	R0 int64 `troupe:"1"`
 }
 
-var playerNumber = troupe.Method[playerNumberArgs, playerNumberReply]{
+var playerNumber = troupe.Method[wire.Empty, playerNumberReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Number",
 		Number: 17,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeNumber,
-	AppendArgs:  playerNumberAppendArgs,
-	ParseArgs:   playerNumberParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerNumberAppendReply,
 	ParseReply:  playerNumberParseReply,
 }
 
-func playerInvokeNumber(ctx context.Context, self any, _ *playerNumberArgs, reply *playerNumberReply) (err error) {
+func playerInvokeNumber(ctx context.Context, self any, _ *wire.Empty, reply *playerNumberReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Number(ctx)
 	return err
 }
@@ -908,10 +554,7 @@ type playerSessionArgs struct {
 	E gate.SessionEvent `troupe:"1"`
 }
 
-type playerSessionReply struct {
-}
-
-var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
+var playerSession = troupe.Method[playerSessionArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Session",
 		Number:   6,
@@ -921,11 +564,11 @@ var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
 	Invoke:      playerInvokeSession,
 	AppendArgs:  playerSessionAppendArgs,
 	ParseArgs:   playerSessionParseArgs,
-	AppendReply: playerSessionAppendReply,
-	ParseReply:  playerSessionParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *playerSessionReply) (err error) {
+func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Session(ctx, args.E)
 	return err
 }
@@ -934,10 +577,7 @@ type playerRenameArgs struct {
 	Name string `troupe:"1"`
 }
 
-type playerRenameReply struct {
-}
-
-var playerRename = troupe.Method[playerRenameArgs, playerRenameReply]{
+var playerRename = troupe.Method[playerRenameArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Rename",
 		Number:   1,
@@ -947,59 +587,47 @@ var playerRename = troupe.Method[playerRenameArgs, playerRenameReply]{
 	Invoke:      playerInvokeRename,
 	AppendArgs:  playerRenameAppendArgs,
 	ParseArgs:   playerRenameParseArgs,
-	AppendReply: playerRenameAppendReply,
-	ParseReply:  playerRenameParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeRename(ctx context.Context, self any, args *playerRenameArgs, _ *playerRenameReply) (err error) {
+func playerInvokeRename(ctx context.Context, self any, args *playerRenameArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Rename(ctx, args.Name)
 	return err
 }
 
-type playerPlayRankedArgs struct {
-}
-
-type playerPlayRankedReply struct {
-}
-
-var playerPlayRanked = troupe.Method[playerPlayRankedArgs, playerPlayRankedReply]{
+var playerPlayRanked = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "PlayRanked",
 		Number: 2,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokePlayRanked,
-	AppendArgs:  playerPlayRankedAppendArgs,
-	ParseArgs:   playerPlayRankedParseArgs,
-	AppendReply: playerPlayRankedAppendReply,
-	ParseReply:  playerPlayRankedParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokePlayRanked(ctx context.Context, self any, _ *playerPlayRankedArgs, _ *playerPlayRankedReply) (err error) {
+func playerInvokePlayRanked(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).PlayRanked(ctx)
 	return err
 }
 
-type playerPlayPrivateArgs struct {
-}
-
-type playerPlayPrivateReply struct {
-}
-
-var playerPlayPrivate = troupe.Method[playerPlayPrivateArgs, playerPlayPrivateReply]{
+var playerPlayPrivate = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "PlayPrivate",
 		Number: 3,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokePlayPrivate,
-	AppendArgs:  playerPlayPrivateAppendArgs,
-	ParseArgs:   playerPlayPrivateParseArgs,
-	AppendReply: playerPlayPrivateAppendReply,
-	ParseReply:  playerPlayPrivateParseReply,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokePlayPrivate(ctx context.Context, self any, _ *playerPlayPrivateArgs, _ *playerPlayPrivateReply) (err error) {
+func playerInvokePlayPrivate(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).PlayPrivate(ctx)
 	return err
 }
@@ -1008,10 +636,7 @@ type playerWatchArgs struct {
 	Key string `troupe:"1"`
 }
 
-type playerWatchReply struct {
-}
-
-var playerWatch = troupe.Method[playerWatchArgs, playerWatchReply]{
+var playerWatch = troupe.Method[playerWatchArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Watch",
 		Number:   4,
@@ -1021,39 +646,58 @@ var playerWatch = troupe.Method[playerWatchArgs, playerWatchReply]{
 	Invoke:      playerInvokeWatch,
 	AppendArgs:  playerWatchAppendArgs,
 	ParseArgs:   playerWatchParseArgs,
-	AppendReply: playerWatchAppendReply,
-	ParseReply:  playerWatchParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeWatch(ctx context.Context, self any, args *playerWatchArgs, _ *playerWatchReply) (err error) {
+func playerInvokeWatch(ctx context.Context, self any, args *playerWatchArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Watch(ctx, args.Key)
 	return err
-}
-
-type playerTopArgs struct {
 }
 
 type playerTopReply struct {
 	Lines []Standing `troupe:"1"`
 }
 
-var playerTop = troupe.Method[playerTopArgs, playerTopReply]{
+var playerTop = troupe.Method[wire.Empty, playerTopReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Top",
 		Number: 5,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeTop,
-	AppendArgs:  playerTopAppendArgs,
-	ParseArgs:   playerTopParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerTopAppendReply,
 	ParseReply:  playerTopParseReply,
 }
 
-func playerInvokeTop(ctx context.Context, self any, _ *playerTopArgs, reply *playerTopReply) (err error) {
+func playerInvokeTop(ctx context.Context, self any, _ *wire.Empty, reply *playerTopReply) (err error) {
 	reply.Lines, err = self.(playerHandlers).Top(ctx)
 	return err
 }
+
+var playerRoomCall = troupe.InheritedMethod{Number: 16382, New: roomwire.NewPlayerRoomCall}
+
+var playerRoomSend = troupe.InheritedMethod{Number: 16383, New: roomwire.NewPlayerRoomSend}
+
+var playerLeave = troupe.InheritedMethod{Number: 7, New: roomwire.NewPlayerLeave}
+
+var playerErase = troupe.InheritedMethod{Number: 8, New: roomwire.NewPlayerErase}
+
+var playerRoomMessage = troupe.InheritedMethod{Number: 9, New: roomwire.NewPlayerRoomMessage}
+
+var playerCreateParty = troupe.InheritedMethod{Number: 10, New: roomwire.NewPlayerCreateParty}
+
+var playerJoinParty = troupe.InheritedMethod{Number: 11, New: roomwire.NewPlayerJoinParty}
+
+var playerLeaveParty = troupe.InheritedMethod{Number: 12, New: roomwire.NewPlayerLeaveParty}
+
+var playerRemoveFromParty = troupe.InheritedMethod{Number: 13, New: roomwire.NewPlayerRemoveFromParty}
+
+var playerMatchmaking = troupe.InheritedMethod{Number: 14, New: roomwire.NewPlayerMatchmaking}
+
+var playerAbortRoom = troupe.InheritedMethod{Number: 15, New: roomwire.NewPlayerAbortRoom}
 
 // PuzzleRef is a typed reference to one actor of kind "puzzle".
 type PuzzleRef struct {
@@ -1080,48 +724,6 @@ func (r PuzzleRef) With(ctx context.Context) PuzzleRef {
 	return PuzzleRef{r.Handle.With(ctx)}
 }
 
-// RoomCommand calls the handler Puzzle.RoomCommand and waits for its reply.
-//
-// RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
-// place if the room has commands. Games do not call it.
-func (r PuzzleRef) RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &puzzleRoomCommand, puzzleRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
-	return reply.Reply, err
-}
-
-// SendRoomCommand sends a one-way message to Puzzle.RoomCommand without waiting.
-func (r PuzzleRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay bool) error {
-	return troupe.Post(r.Handle, &puzzleRoomCommand, puzzleRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
-}
-
-// AbortRoom calls the handler Puzzle.AbortRoom and waits for its reply.
-//
-// AbortRoom ends the game without results: each player that has none yet gets a Result with
-// Aborted. Operators call it in the console, and the game may call it too. It does nothing after
-// the room has ended.
-func (r PuzzleRef) AbortRoom(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &puzzleAbortRoom, puzzleAbortRoomArgs{})
-	return err
-}
-
-// SendAbortRoom sends a one-way message to Puzzle.AbortRoom without waiting.
-func (r PuzzleRef) SendAbortRoom() error {
-	return troupe.Post(r.Handle, &puzzleAbortRoom, puzzleAbortRoomArgs{})
-}
-
-// RoomMessage calls the handler Puzzle.RoomMessage and waits for its reply.
-//
-// RoomMessage receives the messages of this package. Games do not call it.
-func (r PuzzleRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &puzzleRoomMessage, puzzleRoomMessageArgs{Data: data})
-	return reply.Reply, err
-}
-
-// SendRoomMessage sends a one-way message to Puzzle.RoomMessage without waiting.
-func (r PuzzleRef) SendRoomMessage(data []byte) error {
-	return troupe.Post(r.Handle, &puzzleRoomMessage, puzzleRoomMessageArgs{Data: data})
-}
-
 // Place calls the handler Puzzle.Place and waits for its reply.
 //
 // Place makes a move.
@@ -1139,23 +741,64 @@ func (r PuzzleRef) SendPlace(a0 room2.Seat, piece int64) error {
 //
 // NextMove returns the deadline of the next move.
 func (r PuzzleRef) NextMove(ctx context.Context) (time.Time, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &puzzleNextMove, puzzleNextMoveArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &puzzleNextMove, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendNextMove sends a one-way message to Puzzle.NextMove without waiting.
 func (r PuzzleRef) SendNextMove() error {
-	return troupe.Post(r.Handle, &puzzleNextMove, puzzleNextMoveArgs{})
+	return troupe.Post(r.Handle, &puzzleNextMove, wire.Empty{})
+}
+
+// RoomCommand calls the handler Puzzle.RoomCommand and waits for its reply.
+//
+// RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
+// place if the room has commands. Games do not call it.
+func (r PuzzleRef) RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error) {
+	return roomwire.CallRoomRoomCommand(ctx, r.Handle, &puzzleRoomCommand, pass, method, args, oneWay)
+}
+
+// SendRoomCommand sends a one-way message to Puzzle.RoomCommand without waiting.
+func (r PuzzleRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay bool) error {
+	return roomwire.SendRoomRoomCommand(r.Handle, &puzzleRoomCommand, pass, method, args, oneWay)
+}
+
+// AbortRoom calls the handler Puzzle.AbortRoom and waits for its reply.
+//
+// AbortRoom ends the game without results: each player that has none yet gets a Result with
+// Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
+// nothing after the room has ended, unless the room is paused.
+//
+// A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+func (r PuzzleRef) AbortRoom(ctx context.Context) error {
+	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &puzzleAbortRoom)
+}
+
+// SendAbortRoom sends a one-way message to Puzzle.AbortRoom without waiting.
+func (r PuzzleRef) SendAbortRoom() error {
+	return roomwire.SendRoomAbortRoom(r.Handle, &puzzleAbortRoom)
+}
+
+// RoomMessage calls the handler Puzzle.RoomMessage and waits for its reply.
+//
+// RoomMessage receives the messages of this package. Games do not call it.
+func (r PuzzleRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
+	return roomwire.CallRoomRoomMessage(ctx, r.Handle, &puzzleRoomMessage, data)
+}
+
+// SendRoomMessage sends a one-way message to Puzzle.RoomMessage without waiting.
+func (r PuzzleRef) SendRoomMessage(data []byte) error {
+	return roomwire.SendRoomRoomMessage(r.Handle, &puzzleRoomMessage, data)
 }
 
 // puzzleHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type puzzleHandlers interface {
+	Place(ctx context.Context, a0 room2.Seat, piece int64) error
+	NextMove(ctx context.Context) (time.Time, error)
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
-	Place(ctx context.Context, a0 room2.Seat, piece int64) error
-	NextMove(ctx context.Context) (time.Time, error)
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
@@ -1167,142 +810,63 @@ var puzzleMethods = []troupe.AnyMethod{&puzzleRoomCommand, &puzzleAbortRoom, &pu
 // TroupeMethods implements troupe.Dispatcher.
 func (*Puzzle) TroupeMethods() []troupe.AnyMethod { return puzzleMethods }
 
-type puzzleRoomCommandArgs struct {
-	Pass   int64  `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-	OneWay bool   `troupe:"4"`
-}
-
-type puzzleRoomCommandReply struct {
-	Reply []byte `troupe:"1"`
-}
-
-var puzzleRoomCommand = troupe.Method[puzzleRoomCommandArgs, puzzleRoomCommandReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomCommand",
-		Number:   1,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"pass", "method", "args", "oneWay"},
-		Secret:   []string{"args"},
-	},
-	Invoke:      puzzleInvokeRoomCommand,
-	AppendArgs:  puzzleRoomCommandAppendArgs,
-	ParseArgs:   puzzleRoomCommandParseArgs,
-	AppendReply: puzzleRoomCommandAppendReply,
-	ParseReply:  puzzleRoomCommandParseReply,
-}
-
-func puzzleInvokeRoomCommand(ctx context.Context, self any, args *puzzleRoomCommandArgs, reply *puzzleRoomCommandReply) (err error) {
-	reply.Reply, err = room2.Dispatch(ctx, self, puzzleCommands, args.Pass, args.Method, args.Args, args.OneWay)
-	return err
-}
-
-type puzzleAbortRoomArgs struct {
-}
-
-type puzzleAbortRoomReply struct {
-}
-
-var puzzleAbortRoom = troupe.Method[puzzleAbortRoomArgs, puzzleAbortRoomReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:    "AbortRoom",
-		Number:  2,
-		Access:  troupe.AccessServer,
-		Support: true,
-	},
-	Invoke:      puzzleInvokeAbortRoom,
-	AppendArgs:  puzzleAbortRoomAppendArgs,
-	ParseArgs:   puzzleAbortRoomParseArgs,
-	AppendReply: puzzleAbortRoomAppendReply,
-	ParseReply:  puzzleAbortRoomParseReply,
-}
-
-func puzzleInvokeAbortRoom(ctx context.Context, self any, _ *puzzleAbortRoomArgs, _ *puzzleAbortRoomReply) (err error) {
-	err = self.(puzzleHandlers).AbortRoom(ctx)
-	return err
-}
-
-type puzzleRoomMessageArgs struct {
-	Data []byte `troupe:"1"`
-}
-
-type puzzleRoomMessageReply struct {
-	Reply []byte `troupe:"1"`
-}
-
-var puzzleRoomMessage = troupe.Method[puzzleRoomMessageArgs, puzzleRoomMessageReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomMessage",
-		Number:   3,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"data"},
-	},
-	Invoke:      puzzleInvokeRoomMessage,
-	AppendArgs:  puzzleRoomMessageAppendArgs,
-	ParseArgs:   puzzleRoomMessageParseArgs,
-	AppendReply: puzzleRoomMessageAppendReply,
-	ParseReply:  puzzleRoomMessageParseReply,
-}
-
-func puzzleInvokeRoomMessage(ctx context.Context, self any, args *puzzleRoomMessageArgs, reply *puzzleRoomMessageReply) (err error) {
-	reply.Reply, err = self.(puzzleHandlers).RoomMessage(ctx, args.Data)
-	return err
-}
-
 type puzzlePlaceArgs struct {
 	A0    room2.Seat `troupe:"1"`
 	Piece int64      `troupe:"2"`
 }
 
-type puzzlePlaceReply struct {
-}
-
-var puzzlePlace = troupe.Method[puzzlePlaceArgs, puzzlePlaceReply]{
+var puzzlePlace = troupe.Method[puzzlePlaceArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Place",
 		Number:   4,
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"a0", "piece"},
 	},
-	Invoke:      puzzleInvokePlace,
+	Invoke: func(ctx context.Context, self any, args *puzzlePlaceArgs, reply *wire.Empty) error {
+		return room2.RunCommand(self, args.A0, 4, func() error { return puzzleInvokePlace(ctx, self, args, reply) })
+	},
 	AppendArgs:  puzzlePlaceAppendArgs,
 	ParseArgs:   puzzlePlaceParseArgs,
-	AppendReply: puzzlePlaceAppendReply,
-	ParseReply:  puzzlePlaceParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func puzzleInvokePlace(ctx context.Context, self any, args *puzzlePlaceArgs, _ *puzzlePlaceReply) (err error) {
+func puzzleInvokePlace(ctx context.Context, self any, args *puzzlePlaceArgs, _ *wire.Empty) (err error) {
 	return troupe.RunAtomic(ctx, self.(troupe.ActorHolder), func(ctx context.Context) (err error) {
 		err = self.(puzzleHandlers).Place(ctx, args.A0, args.Piece)
 		return err
 	})
 }
 
-type puzzleNextMoveArgs struct {
-}
-
 type puzzleNextMoveReply struct {
 	R0 time.Time `troupe:"1"`
 }
 
-var puzzleNextMove = troupe.Method[puzzleNextMoveArgs, puzzleNextMoveReply]{
+var puzzleNextMove = troupe.Method[wire.Empty, puzzleNextMoveReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "NextMove",
 		Number: 5,
 		Access: troupe.AccessServer,
 	},
 	Invoke:      puzzleInvokeNextMove,
-	AppendArgs:  puzzleNextMoveAppendArgs,
-	ParseArgs:   puzzleNextMoveParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: puzzleNextMoveAppendReply,
 	ParseReply:  puzzleNextMoveParseReply,
 }
 
-func puzzleInvokeNextMove(ctx context.Context, self any, _ *puzzleNextMoveArgs, reply *puzzleNextMoveReply) (err error) {
+func puzzleInvokeNextMove(ctx context.Context, self any, _ *wire.Empty, reply *puzzleNextMoveReply) (err error) {
 	reply.R0, err = self.(puzzleHandlers).NextMove(ctx)
 	return err
 }
+
+var puzzleRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32) troupe.AnyMethod {
+	return roomwire.NewRoomRoomCommand(number, puzzleCommands)
+}}
+
+var puzzleAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbortRoom}
+
+var puzzleRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
 
 // puzzleCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
 func puzzleCommands(ctx context.Context, self any, seat room2.Seat, method int32, args []byte) ([]byte, error) {
@@ -1318,180 +882,30 @@ func puzzleCommands(ctx context.Context, self any, seat room2.Seat, method int32
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "puzzle", method)
 }
 
-func arenaRoomCommandAppendArgs(b []byte, m *arenaRoomCommandArgs) []byte {
-	if m.Pass != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Pass))
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	if m.OneWay {
-		b = append(b, 0x20, 1)
-	}
-	return b
+// PuzzleOfSeatRef passes commands from a player's actor to that player's seat.
+type PuzzleOfSeatRef struct {
+	player troupe.Caller
 }
 
-func arenaRoomCommandParseArgs(b []byte, m *arenaRoomCommandArgs) error {
-	*m = arenaRoomCommandArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Pass
-			m.Pass = int64(v)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		case 0x20: // OneWay
-			m.OneWay = v != 0
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("arenaRoomCommandArgs 1:Pass 2:Method 3:Args 4:OneWay", tag, i)
-		}
-	}
-	return nil
+// PuzzleOfSeat returns a reference to the seat of an actor that embeds room.Player. Use it on that actor's turn.
+// Its commands fail with room.ErrNoSeat unless the player has a seat in a running room of kind "puzzle".
+func PuzzleOfSeat(player troupe.Caller) PuzzleOfSeatRef { return PuzzleOfSeatRef{player} }
+
+// Place calls the command Puzzle.Place and waits for its reply.
+func (r PuzzleOfSeatRef) Place(ctx context.Context, piece int64) error {
+	_, err := room2.CallSeat(ctx, r.player, "puzzle", 4, puzzlePlaceAppendArgs(nil, &puzzlePlaceArgs{Piece: piece}), false)
+	return err
 }
 
-func arenaRoomCommandAppendReply(b []byte, m *arenaRoomCommandReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
+// SendPlace sends the command Puzzle.Place without waiting. The room drops the command's error.
+func (r PuzzleOfSeatRef) SendPlace(piece int64) error {
+	encoded := puzzlePlaceAppendArgs(nil, &puzzlePlaceArgs{Piece: piece})
+	err := puzzlePlaceParseArgs(encoded, new(puzzlePlaceArgs))
+	if err != nil {
+		return fmt.Errorf("%w: Place: %w", troupe.ErrEncoding, err)
 	}
-	return b
-}
-
-func arenaRoomCommandParseReply(b []byte, m *arenaRoomCommandReply) error {
-	*m = arenaRoomCommandReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("arenaRoomCommandReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func arenaAbortRoomAppendArgs(b []byte, _ *arenaAbortRoomArgs) []byte {
-	return b
-}
-
-func arenaAbortRoomParseArgs(b []byte, m *arenaAbortRoomArgs) error {
-	*m = arenaAbortRoomArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("arenaAbortRoomArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func arenaAbortRoomAppendReply(b []byte, _ *arenaAbortRoomReply) []byte {
-	return b
-}
-
-func arenaAbortRoomParseReply(b []byte, m *arenaAbortRoomReply) error {
-	*m = arenaAbortRoomReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("arenaAbortRoomReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func arenaRoomMessageAppendArgs(b []byte, m *arenaRoomMessageArgs) []byte {
-	if len(m.Data) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Data)
-	}
-	return b
-}
-
-func arenaRoomMessageParseArgs(b []byte, m *arenaRoomMessageArgs) error {
-	*m = arenaRoomMessageArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Data
-			m.Data, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("arenaRoomMessageArgs 1:Data", tag, i)
-		}
-	}
-	return nil
-}
-
-func arenaRoomMessageAppendReply(b []byte, m *arenaRoomMessageReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func arenaRoomMessageParseReply(b []byte, m *arenaRoomMessageReply) error {
-	*m = arenaRoomMessageReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("arenaRoomMessageReply 1:Reply", tag, i)
-		}
-	}
-	return nil
+	_, err = room2.CallSeat(context.Background(), r.player, "puzzle", 4, encoded, true)
+	return err
 }
 
 func arenaSteerAppendArgs(b []byte, m *arenaSteerArgs) []byte {
@@ -1535,617 +949,6 @@ func arenaSteerParseArgs(b []byte, m *arenaSteerArgs) error {
 	return nil
 }
 
-func arenaSteerAppendReply(b []byte, _ *arenaSteerReply) []byte {
-	return b
-}
-
-func arenaSteerParseReply(b []byte, m *arenaSteerReply) error {
-	*m = arenaSteerReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("arenaSteerReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomCallAppendArgs(b []byte, m *playerRoomCallArgs) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	return b
-}
-
-func playerRoomCallParseArgs(b []byte, m *playerRoomCallArgs) error {
-	*m = playerRoomCallArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 3)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomCallArgs 1:Kind 2:Method 3:Args", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomCallAppendReply(b []byte, m *playerRoomCallReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func playerRoomCallParseReply(b []byte, m *playerRoomCallReply) error {
-	*m = playerRoomCallReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomCallReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomSendAppendArgs(b []byte, m *playerRoomSendArgs) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	return b
-}
-
-func playerRoomSendParseArgs(b []byte, m *playerRoomSendArgs) error {
-	*m = playerRoomSendArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 3)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomSendArgs 1:Kind 2:Method 3:Args", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomSendAppendReply(b []byte, _ *playerRoomSendReply) []byte {
-	return b
-}
-
-func playerRoomSendParseReply(b []byte, m *playerRoomSendReply) error {
-	*m = playerRoomSendReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomSendReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeaveAppendArgs(b []byte, _ *playerLeaveArgs) []byte {
-	return b
-}
-
-func playerLeaveParseArgs(b []byte, m *playerLeaveArgs) error {
-	*m = playerLeaveArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeaveAppendReply(b []byte, _ *playerLeaveReply) []byte {
-	return b
-}
-
-func playerLeaveParseReply(b []byte, m *playerLeaveReply) error {
-	*m = playerLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerEraseAppendArgs(b []byte, _ *playerEraseArgs) []byte {
-	return b
-}
-
-func playerEraseParseArgs(b []byte, m *playerEraseArgs) error {
-	*m = playerEraseArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEraseArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerEraseAppendReply(b []byte, _ *playerEraseReply) []byte {
-	return b
-}
-
-func playerEraseParseReply(b []byte, m *playerEraseReply) error {
-	*m = playerEraseReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEraseReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomMessageAppendArgs(b []byte, m *playerRoomMessageArgs) []byte {
-	if len(m.Data) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Data)
-	}
-	return b
-}
-
-func playerRoomMessageParseArgs(b []byte, m *playerRoomMessageArgs) error {
-	*m = playerRoomMessageArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Data
-			m.Data, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomMessageArgs 1:Data", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomMessageAppendReply(b []byte, m *playerRoomMessageReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func playerRoomMessageParseReply(b []byte, m *playerRoomMessageReply) error {
-	*m = playerRoomMessageReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomMessageReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCreatePartyAppendArgs(b []byte, _ *playerCreatePartyArgs) []byte {
-	return b
-}
-
-func playerCreatePartyParseArgs(b []byte, m *playerCreatePartyArgs) error {
-	*m = playerCreatePartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerCreatePartyArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCreatePartyAppendReply(b []byte, m *playerCreatePartyReply) []byte {
-	if m.Code != "" {
-		b = wire.PutString(b, 0xa, m.Code)
-	}
-	return b
-}
-
-func playerCreatePartyParseReply(b []byte, m *playerCreatePartyReply) error {
-	*m = playerCreatePartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Code
-			m.Code, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerCreatePartyReply 1:Code", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerJoinPartyAppendArgs(b []byte, m *playerJoinPartyArgs) []byte {
-	if m.Code != "" {
-		b = wire.PutString(b, 0xa, m.Code)
-	}
-	return b
-}
-
-func playerJoinPartyParseArgs(b []byte, m *playerJoinPartyArgs) error {
-	*m = playerJoinPartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Code
-			m.Code, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerJoinPartyArgs 1:Code", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerJoinPartyAppendReply(b []byte, _ *playerJoinPartyReply) []byte {
-	return b
-}
-
-func playerJoinPartyParseReply(b []byte, m *playerJoinPartyReply) error {
-	*m = playerJoinPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerJoinPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeavePartyAppendArgs(b []byte, _ *playerLeavePartyArgs) []byte {
-	return b
-}
-
-func playerLeavePartyParseArgs(b []byte, m *playerLeavePartyArgs) error {
-	*m = playerLeavePartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeavePartyArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeavePartyAppendReply(b []byte, _ *playerLeavePartyReply) []byte {
-	return b
-}
-
-func playerLeavePartyParseReply(b []byte, m *playerLeavePartyReply) error {
-	*m = playerLeavePartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeavePartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRemoveFromPartyAppendArgs(b []byte, m *playerRemoveFromPartyArgs) []byte {
-	if m.Member != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Member))
-	}
-	return b
-}
-
-func playerRemoveFromPartyParseArgs(b []byte, m *playerRemoveFromPartyArgs) error {
-	*m = playerRemoveFromPartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Member
-			m.Member = int32(v)
-			if uint64(m.Member) != v {
-				i = wire.BadRange
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerRemoveFromPartyArgs 1:Member", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRemoveFromPartyAppendReply(b []byte, _ *playerRemoveFromPartyReply) []byte {
-	return b
-}
-
-func playerRemoveFromPartyParseReply(b []byte, m *playerRemoveFromPartyReply) error {
-	*m = playerRemoveFromPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRemoveFromPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerMatchmakingAppendArgs(b []byte, m *playerMatchmakingArgs) []byte {
-	{
-		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		b = troupeAppendmatchmakingEvent(b, &m.E, 2)
-		b = wire.PutClose(b, start)
-	}
-	return b
-}
-
-func playerMatchmakingParseArgs(b []byte, m *playerMatchmakingArgs) error {
-	*m = playerMatchmakingArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // E
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsematchmakingEvent(content, &m.E, 2); err != nil {
-					return wire.InField("playerMatchmakingArgs.E", err)
-				}
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerMatchmakingArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerMatchmakingAppendReply(b []byte, _ *playerMatchmakingReply) []byte {
-	return b
-}
-
-func playerMatchmakingParseReply(b []byte, m *playerMatchmakingReply) error {
-	*m = playerMatchmakingReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerMatchmakingReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerAbortRoomAppendArgs(b []byte, _ *playerAbortRoomArgs) []byte {
-	return b
-}
-
-func playerAbortRoomParseArgs(b []byte, m *playerAbortRoomArgs) error {
-	*m = playerAbortRoomArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerAbortRoomArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerAbortRoomAppendReply(b []byte, _ *playerAbortRoomReply) []byte {
-	return b
-}
-
-func playerAbortRoomParseReply(b []byte, m *playerAbortRoomReply) error {
-	*m = playerAbortRoomReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerAbortRoomReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerAddGoldAppendArgs(b []byte, m *playerAddGoldArgs) []byte {
 	if m.Gold != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Gold))
@@ -2169,52 +972,6 @@ func playerAddGoldParseArgs(b []byte, m *playerAddGoldArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerAddGoldArgs 1:Gold", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerAddGoldAppendReply(b []byte, _ *playerAddGoldReply) []byte {
-	return b
-}
-
-func playerAddGoldParseReply(b []byte, m *playerAddGoldReply) error {
-	*m = playerAddGoldReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerAddGoldReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerNumberAppendArgs(b []byte, _ *playerNumberArgs) []byte {
-	return b
-}
-
-func playerNumberParseArgs(b []byte, m *playerNumberArgs) error {
-	*m = playerNumberArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerNumberArgs", tag, i)
 		}
 	}
 	return nil
@@ -2252,7 +1009,7 @@ func playerSessionAppendArgs(b []byte, m *playerSessionArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
-		b = troupeAppendgateSessionEvent(b, &m.E, 2)
+		b = gatewire.AppendSessionEvent(b, &m.E, 2)
 		b = wire.PutClose(b, start)
 	}
 	return b
@@ -2270,7 +1027,7 @@ func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
 		case 0xa: // E
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsegateSessionEvent(content, &m.E, 2); err != nil {
+				if err := gatewire.ParseSessionEvent(content, &m.E, 2); err != nil {
 					return wire.InField("playerSessionArgs.E", err)
 				}
 			}
@@ -2279,29 +1036,6 @@ func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSessionArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSessionAppendReply(b []byte, _ *playerSessionReply) []byte {
-	return b
-}
-
-func playerSessionParseReply(b []byte, m *playerSessionReply) error {
-	*m = playerSessionReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSessionReply", tag, i)
 		}
 	}
 	return nil
@@ -2335,121 +1069,6 @@ func playerRenameParseArgs(b []byte, m *playerRenameArgs) error {
 	return nil
 }
 
-func playerRenameAppendReply(b []byte, _ *playerRenameReply) []byte {
-	return b
-}
-
-func playerRenameParseReply(b []byte, m *playerRenameReply) error {
-	*m = playerRenameReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRenameReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerPlayRankedAppendArgs(b []byte, _ *playerPlayRankedArgs) []byte {
-	return b
-}
-
-func playerPlayRankedParseArgs(b []byte, m *playerPlayRankedArgs) error {
-	*m = playerPlayRankedArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPlayRankedArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerPlayRankedAppendReply(b []byte, _ *playerPlayRankedReply) []byte {
-	return b
-}
-
-func playerPlayRankedParseReply(b []byte, m *playerPlayRankedReply) error {
-	*m = playerPlayRankedReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPlayRankedReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerPlayPrivateAppendArgs(b []byte, _ *playerPlayPrivateArgs) []byte {
-	return b
-}
-
-func playerPlayPrivateParseArgs(b []byte, m *playerPlayPrivateArgs) error {
-	*m = playerPlayPrivateArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPlayPrivateArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerPlayPrivateAppendReply(b []byte, _ *playerPlayPrivateReply) []byte {
-	return b
-}
-
-func playerPlayPrivateParseReply(b []byte, m *playerPlayPrivateReply) error {
-	*m = playerPlayPrivateReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPlayPrivateReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerWatchAppendArgs(b []byte, m *playerWatchArgs) []byte {
 	if m.Key != "" {
 		b = wire.PutString(b, 0xa, m.Key)
@@ -2473,52 +1092,6 @@ func playerWatchParseArgs(b []byte, m *playerWatchArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerWatchArgs 1:Key", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerWatchAppendReply(b []byte, _ *playerWatchReply) []byte {
-	return b
-}
-
-func playerWatchParseReply(b []byte, m *playerWatchReply) error {
-	*m = playerWatchReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerWatchReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerTopAppendArgs(b []byte, _ *playerTopArgs) []byte {
-	return b
-}
-
-func playerTopParseArgs(b []byte, m *playerTopArgs) error {
-	*m = playerTopArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerTopArgs", tag, i)
 		}
 	}
 	return nil
@@ -2565,182 +1138,6 @@ func playerTopParseReply(b []byte, m *playerTopReply) error {
 	return nil
 }
 
-func puzzleRoomCommandAppendArgs(b []byte, m *puzzleRoomCommandArgs) []byte {
-	if m.Pass != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Pass))
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	if m.OneWay {
-		b = append(b, 0x20, 1)
-	}
-	return b
-}
-
-func puzzleRoomCommandParseArgs(b []byte, m *puzzleRoomCommandArgs) error {
-	*m = puzzleRoomCommandArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Pass
-			m.Pass = int64(v)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		case 0x20: // OneWay
-			m.OneWay = v != 0
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("puzzleRoomCommandArgs 1:Pass 2:Method 3:Args 4:OneWay", tag, i)
-		}
-	}
-	return nil
-}
-
-func puzzleRoomCommandAppendReply(b []byte, m *puzzleRoomCommandReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func puzzleRoomCommandParseReply(b []byte, m *puzzleRoomCommandReply) error {
-	*m = puzzleRoomCommandReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("puzzleRoomCommandReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func puzzleAbortRoomAppendArgs(b []byte, _ *puzzleAbortRoomArgs) []byte {
-	return b
-}
-
-func puzzleAbortRoomParseArgs(b []byte, m *puzzleAbortRoomArgs) error {
-	*m = puzzleAbortRoomArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("puzzleAbortRoomArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func puzzleAbortRoomAppendReply(b []byte, _ *puzzleAbortRoomReply) []byte {
-	return b
-}
-
-func puzzleAbortRoomParseReply(b []byte, m *puzzleAbortRoomReply) error {
-	*m = puzzleAbortRoomReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("puzzleAbortRoomReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func puzzleRoomMessageAppendArgs(b []byte, m *puzzleRoomMessageArgs) []byte {
-	if len(m.Data) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Data)
-	}
-	return b
-}
-
-func puzzleRoomMessageParseArgs(b []byte, m *puzzleRoomMessageArgs) error {
-	*m = puzzleRoomMessageArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Data
-			m.Data, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("puzzleRoomMessageArgs 1:Data", tag, i)
-		}
-	}
-	return nil
-}
-
-func puzzleRoomMessageAppendReply(b []byte, m *puzzleRoomMessageReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func puzzleRoomMessageParseReply(b []byte, m *puzzleRoomMessageReply) error {
-	*m = puzzleRoomMessageReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("puzzleRoomMessageReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
 func puzzlePlaceAppendArgs(b []byte, m *puzzlePlaceArgs) []byte {
 	if m.A0 != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.A0))
@@ -2772,52 +1169,6 @@ func puzzlePlaceParseArgs(b []byte, m *puzzlePlaceArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("puzzlePlaceArgs 1:A0 2:Piece", tag, i)
-		}
-	}
-	return nil
-}
-
-func puzzlePlaceAppendReply(b []byte, _ *puzzlePlaceReply) []byte {
-	return b
-}
-
-func puzzlePlaceParseReply(b []byte, m *puzzlePlaceReply) error {
-	*m = puzzlePlaceReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("puzzlePlaceReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func puzzleNextMoveAppendArgs(b []byte, _ *puzzleNextMoveArgs) []byte {
-	return b
-}
-
-func puzzleNextMoveParseArgs(b []byte, m *puzzleNextMoveArgs) error {
-	*m = puzzleNextMoveArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("puzzleNextMoveArgs", tag, i)
 		}
 	}
 	return nil
@@ -2885,269 +1236,6 @@ func troupeParseStanding(b []byte, m *Standing, depth int) error {
 		}
 		if i < 0 {
 			return wire.Refused("Standing 1:Name 2:Coins", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateIdentity(b []byte, m *gate.Identity, depth int) []byte {
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 1)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0xa, 0)
-			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Device != "" {
-		b = wire.PutString(b, 0x12, m.Device)
-	}
-	if m.Level != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Level))
-	}
-	if m.Issued != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Issued))
-	}
-	if m.ListEdits {
-		b = append(b, 0x28, 1)
-	}
-	if m.Opened != 0 {
-		b = wire.PutVarint(b, 0x30, uint64(m.Opened))
-	}
-	if m.LastContact != 0 {
-		b = wire.PutVarint(b, 0x38, uint64(m.LastContact))
-	}
-	return b
-}
-
-func troupeParsegateIdentity(b []byte, m *gate.Identity, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-					return wire.InField("gateIdentity.Player", err)
-				}
-			}
-		case 0x12: // Device
-			m.Device, i = wire.StringAt(b, i)
-		case 0x18: // Level
-			m.Level = int32(v)
-			if uint64(m.Level) != v {
-				i = wire.BadRange
-			}
-		case 0x20: // Issued
-			m.Issued = int64(v)
-		case 0x28: // ListEdits
-			m.ListEdits = v != 0
-		case 0x30: // Opened
-			m.Opened = int64(v)
-		case 0x38: // LastContact
-			m.LastContact = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 7)
-		}
-		if i < 0 {
-			return wire.Refused("gateIdentity 1:Player 2:Device 3:Level 4:Issued 5:ListEdits 6:Opened 7:LastContact", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []byte {
-	if m.Change != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Change))
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 2)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x12, 0)
-			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 3)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x1a, 0)
-			b = troupeAppendgateIdentity(b, &m.Identity, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Reason != "" {
-		b = wire.PutString(b, 0x22, m.Reason)
-	}
-	return b
-}
-
-func troupeParsegateSessionEvent(b []byte, m *gate.SessionEvent, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Change
-			m.Change = gate.Change(v)
-			if uint64(m.Change) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Session
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Session", err)
-				}
-			}
-		case 0x1a: // Identity
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateIdentity(content, &m.Identity, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Identity", err)
-				}
-			}
-		case 0x22: // Reason
-			m.Reason, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionEvent 1:Change 2:Session 3:Identity 4:Reason", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionRef(b []byte, m *gate.SessionRef, _ int) []byte {
-	if m.Gate != "" {
-		b = wire.PutString(b, 0xa, m.Gate)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x10, m.ID)
-	}
-	return b
-}
-
-func troupeParsegateSessionRef(b []byte, m *gate.SessionRef, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Gate
-			m.Gate, i = wire.StringAt(b, i)
-		case 0x10: // ID
-			m.ID = v
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionRef 1:Gate 2:ID", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendmatchmakingEvent(b []byte, m *matchmaking.Event, _ int) []byte {
-	if m.Kind != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Kind))
-	}
-	if m.Ticket != "" {
-		b = wire.PutString(b, 0x12, m.Ticket)
-	}
-	if m.Match != "" {
-		b = wire.PutString(b, 0x1a, m.Match)
-	}
-	if m.Seat != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Seat))
-	}
-	return b
-}
-
-func troupeParsematchmakingEvent(b []byte, m *matchmaking.Event, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Kind
-			m.Kind = int32(v)
-			if uint64(m.Kind) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Ticket
-			m.Ticket, i = wire.StringAt(b, i)
-		case 0x1a: // Match
-			m.Match, i = wire.StringAt(b, i)
-		case 0x20: // Seat
-			m.Seat = int32(v)
-			if uint64(m.Seat) != v {
-				i = wire.BadRange
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("matchmakingEvent 1:Kind 2:Ticket 3:Match 4:Seat", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendtroupeRef(b []byte, m *troupe.Ref, _ int) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Node != "" {
-		b = wire.PutString(b, 0x12, m.Node)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.ID))
-	}
-	if m.Name != "" {
-		b = wire.PutString(b, 0x22, m.Name)
-	}
-	return b
-}
-
-func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x12: // Node
-			m.Node, i = wire.StringAt(b, i)
-		case 0x18: // ID
-			m.ID = int64(v)
-		case 0x22: // Name
-			m.Name, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("troupeRef 1:Kind 2:Node 3:ID 4:Name", tag, i)
 		}
 	}
 	return nil

@@ -8,7 +8,7 @@ import (
 	"github.com/troupe-go/troupe/flow"
 )
 
-// ChartPalette returns what charts can call and hear of this package.
+// ChartPalette returns the functions and events that this package offers to behavior trees.
 func ChartPalette() flow.Palette {
 	return flow.Palette{
 		Package: "b20e2b3",

@@ -9,30 +9,31 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/gatewire"
 	"github.com/troupe-go/troupe/wire"
 )
 
-// PlayerRef calls and sends to one actor of kind "player".
+// PlayerRef is a typed reference to one actor of kind "player".
 type PlayerRef struct {
 	troupe.Handle
 }
 
-// PlayerAt returns the reference to the actor that ref names.
+// PlayerAt returns a typed reference to the actor that ref identifies.
 func PlayerAt(from troupe.Caller, ref troupe.Ref) PlayerRef {
 	return PlayerRef{troupe.HandleOf(from, ref)}
 }
 
-// PlayerOf returns the reference to the player with that key.
+// PlayerOf returns a reference to the player with the given id.
 func PlayerOf(from troupe.Caller, id int64) PlayerRef {
 	return PlayerRef{troupe.HandleOf(from, troupe.ID("player", id))}
 }
 
-// PlayerNamed returns the reference to the player with that string key.
+// PlayerNamed returns a reference to the player with the given name.
 func PlayerNamed(from troupe.Caller, name string) PlayerRef {
-	return PlayerRef{troupe.HandleOf(from, troupe.Name("player", name))}
+	return PlayerRef{troupe.HandleNamed(from, "player", name)}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r PlayerRef) With(ctx context.Context) PlayerRef {
 	return PlayerRef{r.Handle.With(ctx)}
 }
@@ -45,7 +46,7 @@ func (r PlayerRef) Session(ctx context.Context, e gate.SessionEvent) error {
 	return err
 }
 
-// SendSession sends to Player.Session without waiting.
+// SendSession sends a one-way message to Player.Session without waiting.
 func (r PlayerRef) SendSession(e gate.SessionEvent) error {
 	return troupe.Post(r.Handle, &playerSession, playerSessionArgs{E: e})
 }
@@ -58,24 +59,25 @@ func (r PlayerRef) Receive(ctx context.Context, g Gift) error {
 	return err
 }
 
-// SendReceive sends to Player.Receive without waiting.
+// SendReceive sends a one-way message to Player.Receive without waiting.
 func (r PlayerRef) SendReceive(g Gift) error {
 	return troupe.Post(r.Handle, &playerReceive, playerReceiveArgs{G: g})
 }
 
-// DurableReceive sends to Player.Receive a message that survives crashes and takes
-// effect once. It leaves when the sender's documents are saved. See PostDurable.
+// DurableReceive sends a durable message to Player.Receive. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
 func (r PlayerRef) DurableReceive(g Gift) error {
 	return troupe.PostDurable(r.Handle, &playerReceive, time.Time{}, playerReceiveArgs{G: g})
 }
 
-// DurableReceive is PlayerRef.DurableReceive, later.
+// DurableReceive is like PlayerRef.DurableReceive, but sends at the scheduled time.
 func (r PlayerLater) DurableReceive(g Gift) error {
 	return troupe.PostDurable(r.handle, &playerReceive, r.at, playerReceiveArgs{G: g})
 }
 
-// WithdrawReceive takes back what the sender has sent for later with these arguments, and
-// returns how many messages that were. See WithdrawDurable.
+// WithdrawReceive cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
 func (r PlayerRef) WithdrawReceive(g Gift) int {
 	return troupe.WithdrawDurable(r.Handle, &playerReceive, playerReceiveArgs{G: g})
 }
@@ -88,7 +90,7 @@ func (r PlayerRef) Give(ctx context.Context, to int64, g Gift) error {
 	return err
 }
 
-// SendGive sends to Player.Give without waiting.
+// SendGive sends a one-way message to Player.Give without waiting.
 func (r PlayerRef) SendGive(to int64, g Gift) error {
 	return troupe.Post(r.Handle, &playerGive, playerGiveArgs{To: to, G: g})
 }
@@ -101,7 +103,7 @@ func (r PlayerRef) Schedule(ctx context.Context, to int64, g Gift, at time.Time)
 	return err
 }
 
-// SendSchedule sends to Player.Schedule without waiting.
+// SendSchedule sends a one-way message to Player.Schedule without waiting.
 func (r PlayerRef) SendSchedule(to int64, g Gift, at time.Time) error {
 	return troupe.Post(r.Handle, &playerSchedule, playerScheduleArgs{To: to, G: g, At: at})
 }
@@ -114,7 +116,7 @@ func (r PlayerRef) Cancel(ctx context.Context, to int64, g Gift) (int, error) {
 	return reply.R0, err
 }
 
-// SendCancel sends to Player.Cancel without waiting.
+// SendCancel sends a one-way message to Player.Cancel without waiting.
 func (r PlayerRef) SendCancel(to int64, g Gift) error {
 	return troupe.Post(r.Handle, &playerCancel, playerCancelArgs{To: to, G: g})
 }
@@ -127,7 +129,7 @@ func (r PlayerRef) Accept(ctx context.Context, chart string) error {
 	return err
 }
 
-// SendAccept sends to Player.Accept without waiting.
+// SendAccept sends a one-way message to Player.Accept without waiting.
 func (r PlayerRef) SendAccept(chart string) error {
 	return troupe.Post(r.Handle, &playerAccept, playerAcceptArgs{Chart: chart})
 }
@@ -140,7 +142,7 @@ func (r PlayerRef) Buy(ctx context.Context, item string) (int32, error) {
 	return reply.R0, err
 }
 
-// SendBuy sends to Player.Buy without waiting.
+// SendBuy sends a one-way message to Player.Buy without waiting.
 func (r PlayerRef) SendBuy(item string) error {
 	return troupe.Post(r.Handle, &playerBuy, playerBuyArgs{Item: item})
 }
@@ -153,7 +155,7 @@ func (r PlayerRef) Slay(ctx context.Context, monster string) error {
 	return err
 }
 
-// SendSlay sends to Player.Slay without waiting.
+// SendSlay sends a one-way message to Player.Slay without waiting.
 func (r PlayerRef) SendSlay(monster string) error {
 	return troupe.Post(r.Handle, &playerSlay, playerSlayArgs{Monster: monster})
 }
@@ -162,13 +164,13 @@ func (r PlayerRef) SendSlay(monster string) error {
 //
 // Show returns a copy of the account.
 func (r PlayerRef) Show(ctx context.Context) (Summary, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerShow, playerShowArgs{})
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerShow, wire.Empty{})
 	return reply.R0, err
 }
 
-// SendShow sends to Player.Show without waiting.
+// SendShow sends a one-way message to Player.Show without waiting.
 func (r PlayerRef) SendShow() error {
-	return troupe.Post(r.Handle, &playerShow, playerShowArgs{})
+	return troupe.Post(r.Handle, &playerShow, wire.Empty{})
 }
 
 // Travel calls the handler Player.Travel and waits for its reply.
@@ -179,25 +181,25 @@ func (r PlayerRef) Travel(ctx context.Context, zone int64, x float32, y float32)
 	return err
 }
 
-// SendTravel sends to Player.Travel without waiting.
+// SendTravel sends a one-way message to Player.Travel without waiting.
 func (r PlayerRef) SendTravel(zone int64, x float32, y float32) error {
 	return troupe.Post(r.Handle, &playerTravel, playerTravelArgs{Zone: zone, X: x, Y: y})
 }
 
-// PlayerLater sends durable messages that leave at a time to come.
+// PlayerLater schedules durable messages for a future time.
 type PlayerLater struct {
 	handle troupe.Handle
 	at     time.Time
 }
 
-// At returns the reference whose durable messages wait in the sender's document until that
-// time, whatever crashes meanwhile. To the sender itself, they are reminders.
+// At returns a reference that schedules durable messages for the given time. They are stored
+// in the sender's document and survive crashes. A message to the sender itself is a reminder.
 func (r PlayerRef) At(at time.Time) PlayerLater {
 	return PlayerLater{r.Handle, at}
 }
 
-// playerHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// playerHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type playerHandlers interface {
 	Session(ctx context.Context, e gate.SessionEvent) error
 	Receive(ctx context.Context, g Gift) error
@@ -224,10 +226,7 @@ type playerSessionArgs struct {
 	E gate.SessionEvent `troupe:"1"`
 }
 
-type playerSessionReply struct {
-}
-
-var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
+var playerSession = troupe.Method[playerSessionArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Session",
 		Number:   1,
@@ -237,11 +236,11 @@ var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
 	Invoke:      playerInvokeSession,
 	AppendArgs:  playerSessionAppendArgs,
 	ParseArgs:   playerSessionParseArgs,
-	AppendReply: playerSessionAppendReply,
-	ParseReply:  playerSessionParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *playerSessionReply) (err error) {
+func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Session(ctx, args.E)
 	return err
 }
@@ -250,10 +249,7 @@ type playerReceiveArgs struct {
 	G Gift `troupe:"1"`
 }
 
-type playerReceiveReply struct {
-}
-
-var playerReceive = troupe.Method[playerReceiveArgs, playerReceiveReply]{
+var playerReceive = troupe.Method[playerReceiveArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Receive",
 		Number:   2,
@@ -264,11 +260,11 @@ var playerReceive = troupe.Method[playerReceiveArgs, playerReceiveReply]{
 	Invoke:      playerInvokeReceive,
 	AppendArgs:  playerReceiveAppendArgs,
 	ParseArgs:   playerReceiveParseArgs,
-	AppendReply: playerReceiveAppendReply,
-	ParseReply:  playerReceiveParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeReceive(ctx context.Context, self any, args *playerReceiveArgs, _ *playerReceiveReply) (err error) {
+func playerInvokeReceive(ctx context.Context, self any, args *playerReceiveArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Receive(ctx, args.G)
 	return err
 }
@@ -278,10 +274,7 @@ type playerGiveArgs struct {
 	G  Gift  `troupe:"2"`
 }
 
-type playerGiveReply struct {
-}
-
-var playerGive = troupe.Method[playerGiveArgs, playerGiveReply]{
+var playerGive = troupe.Method[playerGiveArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Give",
 		Number:   3,
@@ -291,11 +284,11 @@ var playerGive = troupe.Method[playerGiveArgs, playerGiveReply]{
 	Invoke:      playerInvokeGive,
 	AppendArgs:  playerGiveAppendArgs,
 	ParseArgs:   playerGiveParseArgs,
-	AppendReply: playerGiveAppendReply,
-	ParseReply:  playerGiveParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeGive(ctx context.Context, self any, args *playerGiveArgs, _ *playerGiveReply) (err error) {
+func playerInvokeGive(ctx context.Context, self any, args *playerGiveArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Give(ctx, args.To, args.G)
 	return err
 }
@@ -306,10 +299,7 @@ type playerScheduleArgs struct {
 	At time.Time `troupe:"3"`
 }
 
-type playerScheduleReply struct {
-}
-
-var playerSchedule = troupe.Method[playerScheduleArgs, playerScheduleReply]{
+var playerSchedule = troupe.Method[playerScheduleArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Schedule",
 		Number:   4,
@@ -319,11 +309,11 @@ var playerSchedule = troupe.Method[playerScheduleArgs, playerScheduleReply]{
 	Invoke:      playerInvokeSchedule,
 	AppendArgs:  playerScheduleAppendArgs,
 	ParseArgs:   playerScheduleParseArgs,
-	AppendReply: playerScheduleAppendReply,
-	ParseReply:  playerScheduleParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSchedule(ctx context.Context, self any, args *playerScheduleArgs, _ *playerScheduleReply) (err error) {
+func playerInvokeSchedule(ctx context.Context, self any, args *playerScheduleArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Schedule(ctx, args.To, args.G, args.At)
 	return err
 }
@@ -360,10 +350,7 @@ type playerAcceptArgs struct {
 	Chart string `troupe:"1"`
 }
 
-type playerAcceptReply struct {
-}
-
-var playerAccept = troupe.Method[playerAcceptArgs, playerAcceptReply]{
+var playerAccept = troupe.Method[playerAcceptArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Accept",
 		Number:   6,
@@ -373,11 +360,11 @@ var playerAccept = troupe.Method[playerAcceptArgs, playerAcceptReply]{
 	Invoke:      playerInvokeAccept,
 	AppendArgs:  playerAcceptAppendArgs,
 	ParseArgs:   playerAcceptParseArgs,
-	AppendReply: playerAcceptAppendReply,
-	ParseReply:  playerAcceptParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeAccept(ctx context.Context, self any, args *playerAcceptArgs, _ *playerAcceptReply) (err error) {
+func playerInvokeAccept(ctx context.Context, self any, args *playerAcceptArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Accept(ctx, args.Chart)
 	return err
 }
@@ -414,10 +401,7 @@ type playerSlayArgs struct {
 	Monster string `troupe:"1"`
 }
 
-type playerSlayReply struct {
-}
-
-var playerSlay = troupe.Method[playerSlayArgs, playerSlayReply]{
+var playerSlay = troupe.Method[playerSlayArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Slay",
 		Number:   8,
@@ -428,36 +412,33 @@ var playerSlay = troupe.Method[playerSlayArgs, playerSlayReply]{
 	Invoke:      playerInvokeSlay,
 	AppendArgs:  playerSlayAppendArgs,
 	ParseArgs:   playerSlayParseArgs,
-	AppendReply: playerSlayAppendReply,
-	ParseReply:  playerSlayParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSlay(ctx context.Context, self any, args *playerSlayArgs, _ *playerSlayReply) (err error) {
+func playerInvokeSlay(ctx context.Context, self any, args *playerSlayArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Slay(ctx, args.Monster)
 	return err
-}
-
-type playerShowArgs struct {
 }
 
 type playerShowReply struct {
 	R0 Summary `troupe:"1"`
 }
 
-var playerShow = troupe.Method[playerShowArgs, playerShowReply]{
+var playerShow = troupe.Method[wire.Empty, playerShowReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:   "Show",
 		Number: 9,
 		Access: troupe.AccessClient,
 	},
 	Invoke:      playerInvokeShow,
-	AppendArgs:  playerShowAppendArgs,
-	ParseArgs:   playerShowParseArgs,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
 	AppendReply: playerShowAppendReply,
 	ParseReply:  playerShowParseReply,
 }
 
-func playerInvokeShow(ctx context.Context, self any, _ *playerShowArgs, reply *playerShowReply) (err error) {
+func playerInvokeShow(ctx context.Context, self any, _ *wire.Empty, reply *playerShowReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Show(ctx)
 	return err
 }
@@ -468,10 +449,7 @@ type playerTravelArgs struct {
 	Y    float32 `troupe:"3"`
 }
 
-type playerTravelReply struct {
-}
-
-var playerTravel = troupe.Method[playerTravelArgs, playerTravelReply]{
+var playerTravel = troupe.Method[playerTravelArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Travel",
 		Number:   10,
@@ -481,36 +459,36 @@ var playerTravel = troupe.Method[playerTravelArgs, playerTravelReply]{
 	Invoke:      playerInvokeTravel,
 	AppendArgs:  playerTravelAppendArgs,
 	ParseArgs:   playerTravelParseArgs,
-	AppendReply: playerTravelAppendReply,
-	ParseReply:  playerTravelParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeTravel(ctx context.Context, self any, args *playerTravelArgs, _ *playerTravelReply) (err error) {
+func playerInvokeTravel(ctx context.Context, self any, args *playerTravelArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Travel(ctx, args.Zone, args.X, args.Y)
 	return err
 }
 
-// ZoneRef calls and sends to one actor of kind "zone".
+// ZoneRef is a typed reference to one actor of kind "zone".
 type ZoneRef struct {
 	troupe.Handle
 }
 
-// ZoneAt returns the reference to the actor that ref names.
+// ZoneAt returns a typed reference to the actor that ref identifies.
 func ZoneAt(from troupe.Caller, ref troupe.Ref) ZoneRef {
 	return ZoneRef{troupe.HandleOf(from, ref)}
 }
 
-// ZoneOf returns the reference to the zone with that key.
+// ZoneOf returns a reference to the zone with the given id.
 func ZoneOf(from troupe.Caller, id int64) ZoneRef {
 	return ZoneRef{troupe.HandleOf(from, troupe.ID("zone", id))}
 }
 
-// ZoneNamed returns the reference to the zone with that string key.
+// ZoneNamed returns a reference to the zone with the given name.
 func ZoneNamed(from troupe.Caller, name string) ZoneRef {
-	return ZoneRef{troupe.HandleOf(from, troupe.Name("zone", name))}
+	return ZoneRef{troupe.HandleNamed(from, "zone", name)}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r ZoneRef) With(ctx context.Context) ZoneRef {
 	return ZoneRef{r.Handle.With(ctx)}
 }
@@ -523,13 +501,13 @@ func (r ZoneRef) Enter(ctx context.Context, who gate.Viewer, x float32, y float3
 	return err
 }
 
-// SendEnter sends to Zone.Enter without waiting.
+// SendEnter sends a one-way message to Zone.Enter without waiting.
 func (r ZoneRef) SendEnter(who gate.Viewer, x float32, y float32) error {
 	return troupe.Post(r.Handle, &zoneEnter, zoneEnterArgs{Who: who, X: x, Y: y})
 }
 
-// zoneHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// zoneHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type zoneHandlers interface {
 	Enter(ctx context.Context, who gate.Viewer, x float32, y float32) error
 }
@@ -549,10 +527,7 @@ type zoneEnterArgs struct {
 	Y   float32     `troupe:"3"`
 }
 
-type zoneEnterReply struct {
-}
-
-var zoneEnter = troupe.Method[zoneEnterArgs, zoneEnterReply]{
+var zoneEnter = troupe.Method[zoneEnterArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Enter",
 		Number:   1,
@@ -562,11 +537,11 @@ var zoneEnter = troupe.Method[zoneEnterArgs, zoneEnterReply]{
 	Invoke:      zoneInvokeEnter,
 	AppendArgs:  zoneEnterAppendArgs,
 	ParseArgs:   zoneEnterParseArgs,
-	AppendReply: zoneEnterAppendReply,
-	ParseReply:  zoneEnterParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func zoneInvokeEnter(ctx context.Context, self any, args *zoneEnterArgs, _ *zoneEnterReply) (err error) {
+func zoneInvokeEnter(ctx context.Context, self any, args *zoneEnterArgs, _ *wire.Empty) (err error) {
 	err = self.(zoneHandlers).Enter(ctx, args.Who, args.X, args.Y)
 	return err
 }
@@ -575,7 +550,7 @@ func playerSessionAppendArgs(b []byte, m *playerSessionArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
-		b = troupeAppendgateSessionEvent(b, &m.E, 2)
+		b = gatewire.AppendSessionEvent(b, &m.E, 2)
 		b = wire.PutClose(b, start)
 	}
 	return b
@@ -593,7 +568,7 @@ func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
 		case 0xa: // E
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsegateSessionEvent(content, &m.E, 2); err != nil {
+				if err := gatewire.ParseSessionEvent(content, &m.E, 2); err != nil {
 					return wire.InField("playerSessionArgs.E", err)
 				}
 			}
@@ -602,29 +577,6 @@ func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSessionArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSessionAppendReply(b []byte, _ *playerSessionReply) []byte {
-	return b
-}
-
-func playerSessionParseReply(b []byte, m *playerSessionReply) error {
-	*m = playerSessionReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSessionReply", tag, i)
 		}
 	}
 	return nil
@@ -666,29 +618,6 @@ func playerReceiveParseArgs(b []byte, m *playerReceiveArgs) error {
 	return nil
 }
 
-func playerReceiveAppendReply(b []byte, _ *playerReceiveReply) []byte {
-	return b
-}
-
-func playerReceiveParseReply(b []byte, m *playerReceiveReply) error {
-	*m = playerReceiveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerReceiveReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerGiveAppendArgs(b []byte, m *playerGiveArgs) []byte {
 	if m.To != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.To))
@@ -725,29 +654,6 @@ func playerGiveParseArgs(b []byte, m *playerGiveArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerGiveArgs 1:To 2:G", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerGiveAppendReply(b []byte, _ *playerGiveReply) []byte {
-	return b
-}
-
-func playerGiveParseReply(b []byte, m *playerGiveReply) error {
-	*m = playerGiveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerGiveReply", tag, i)
 		}
 	}
 	return nil
@@ -801,29 +707,6 @@ func playerScheduleParseArgs(b []byte, m *playerScheduleArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerScheduleArgs 1:To 2:G 3:At", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerScheduleAppendReply(b []byte, _ *playerScheduleReply) []byte {
-	return b
-}
-
-func playerScheduleParseReply(b []byte, m *playerScheduleReply) error {
-	*m = playerScheduleReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerScheduleReply", tag, i)
 		}
 	}
 	return nil
@@ -929,29 +812,6 @@ func playerAcceptParseArgs(b []byte, m *playerAcceptArgs) error {
 	return nil
 }
 
-func playerAcceptAppendReply(b []byte, _ *playerAcceptReply) []byte {
-	return b
-}
-
-func playerAcceptParseReply(b []byte, m *playerAcceptReply) error {
-	*m = playerAcceptReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerAcceptReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerBuyAppendArgs(b []byte, m *playerBuyArgs) []byte {
 	if m.Item != "" {
 		b = wire.PutString(b, 0xa, m.Item)
@@ -1039,52 +899,6 @@ func playerSlayParseArgs(b []byte, m *playerSlayArgs) error {
 	return nil
 }
 
-func playerSlayAppendReply(b []byte, _ *playerSlayReply) []byte {
-	return b
-}
-
-func playerSlayParseReply(b []byte, m *playerSlayReply) error {
-	*m = playerSlayReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSlayReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerShowAppendArgs(b []byte, _ *playerShowArgs) []byte {
-	return b
-}
-
-func playerShowParseArgs(b []byte, m *playerShowArgs) error {
-	*m = playerShowArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerShowArgs", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerShowAppendReply(b []byte, m *playerShowReply) []byte {
 	{
 		start := len(b) + 1
@@ -1159,34 +973,11 @@ func playerTravelParseArgs(b []byte, m *playerTravelArgs) error {
 	return nil
 }
 
-func playerTravelAppendReply(b []byte, _ *playerTravelReply) []byte {
-	return b
-}
-
-func playerTravelParseReply(b []byte, m *playerTravelReply) error {
-	*m = playerTravelReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerTravelReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func zoneEnterAppendArgs(b []byte, m *zoneEnterArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
-		b = troupeAppendgateViewer(b, &m.Who, 2)
+		b = gatewire.AppendViewer(b, &m.Who, 2)
 		b = wire.PutClose(b, start)
 	}
 	if v := math.Float32bits(m.X); v != 0 {
@@ -1210,7 +1001,7 @@ func zoneEnterParseArgs(b []byte, m *zoneEnterArgs) error {
 		case 0xa: // Who
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParsegateViewer(content, &m.Who, 2); err != nil {
+				if err := gatewire.ParseViewer(content, &m.Who, 2); err != nil {
 					return wire.InField("zoneEnterArgs.Who", err)
 				}
 			}
@@ -1223,29 +1014,6 @@ func zoneEnterParseArgs(b []byte, m *zoneEnterArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("zoneEnterArgs 1:Who 2:X 3:Y", tag, i)
-		}
-	}
-	return nil
-}
-
-func zoneEnterAppendReply(b []byte, _ *zoneEnterReply) []byte {
-	return b
-}
-
-func zoneEnterParseReply(b []byte, m *zoneEnterReply) error {
-	*m = zoneEnterReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("zoneEnterReply", tag, i)
 		}
 	}
 	return nil
@@ -1347,318 +1115,8 @@ func troupeParseSummary(b []byte, m *Summary, depth int) error {
 	return nil
 }
 
-func troupeAppendgateFence(b []byte, m *gate.Fence, _ int) []byte {
-	if m.Generation != 0 {
-		b = wire.PutVarint(b, 0x8, m.Generation)
-	}
-	if m.Epoch != 0 {
-		b = wire.PutVarint(b, 0x10, m.Epoch)
-	}
-	return b
-}
-
-func troupeParsegateFence(b []byte, m *gate.Fence, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Generation
-			m.Generation = v
-		case 0x10: // Epoch
-			m.Epoch = v
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("gateFence 1:Generation 2:Epoch", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateIdentity(b []byte, m *gate.Identity, depth int) []byte {
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 1)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0xa, 0)
-			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Device != "" {
-		b = wire.PutString(b, 0x12, m.Device)
-	}
-	if m.Level != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Level))
-	}
-	if m.Issued != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Issued))
-	}
-	return b
-}
-
-func troupeParsegateIdentity(b []byte, m *gate.Identity, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-					return wire.InField("gateIdentity.Player", err)
-				}
-			}
-		case 0x12: // Device
-			m.Device, i = wire.StringAt(b, i)
-		case 0x18: // Level
-			m.Level = int32(v)
-			if uint64(m.Level) != v {
-				i = wire.BadRange
-			}
-		case 0x20: // Issued
-			m.Issued = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("gateIdentity 1:Player 2:Device 3:Level 4:Issued", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []byte {
-	if m.Change != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Change))
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 2)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x12, 0)
-			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 3)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x1a, 0)
-			b = troupeAppendgateIdentity(b, &m.Identity, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Reason != "" {
-		b = wire.PutString(b, 0x22, m.Reason)
-	}
-	return b
-}
-
-func troupeParsegateSessionEvent(b []byte, m *gate.SessionEvent, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Change
-			m.Change = gate.Change(v)
-			if uint64(m.Change) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Session
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Session", err)
-				}
-			}
-		case 0x1a: // Identity
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateIdentity(content, &m.Identity, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Identity", err)
-				}
-			}
-		case 0x22: // Reason
-			m.Reason, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionEvent 1:Change 2:Session 3:Identity 4:Reason", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionRef(b []byte, m *gate.SessionRef, _ int) []byte {
-	if m.Gate != "" {
-		b = wire.PutString(b, 0xa, m.Gate)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x10, m.ID)
-	}
-	return b
-}
-
-func troupeParsegateSessionRef(b []byte, m *gate.SessionRef, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Gate
-			m.Gate, i = wire.StringAt(b, i)
-		case 0x10: // ID
-			m.ID = v
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionRef 1:Gate 2:ID", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateViewer(b []byte, m *gate.Viewer, depth int) []byte {
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 1)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0xa, 0)
-			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 2)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x12, 0)
-			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 3)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x1a, 0)
-			b = troupeAppendgateFence(b, &m.Fence, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Number != 0 {
-		b = wire.PutVarint(b, 0x20, m.Number)
-	}
-	return b
-}
-
-func troupeParsegateViewer(b []byte, m *gate.Viewer, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-					return wire.InField("gateViewer.Player", err)
-				}
-			}
-		case 0x12: // Session
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-					return wire.InField("gateViewer.Session", err)
-				}
-			}
-		case 0x1a: // Fence
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateFence(content, &m.Fence, depth+1); err != nil {
-					return wire.InField("gateViewer.Fence", err)
-				}
-			}
-		case 0x20: // Number
-			m.Number = v
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("gateViewer 1:Player 2:Session 3:Fence 4:Number", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendtroupeRef(b []byte, m *troupe.Ref, _ int) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Node != "" {
-		b = wire.PutString(b, 0x12, m.Node)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.ID))
-	}
-	if m.Name != "" {
-		b = wire.PutString(b, 0x22, m.Name)
-	}
-	return b
-}
-
-func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x12: // Node
-			m.Node, i = wire.StringAt(b, i)
-		case 0x18: // ID
-			m.ID = int64(v)
-		case 0x22: // Name
-			m.Name, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("troupeRef 1:Kind 2:Node 3:ID 4:Name", tag, i)
-		}
-	}
-	return nil
-}
-
-// LiveView returns the number by which clients know the view.
+// LiveView returns the number that identifies the view to clients.
 func (*Account) LiveView() int32 { return 1 }
 
-// LiveView returns the number by which clients know the view.
+// LiveView returns the number that identifies the view to clients.
 func (*Creature) LiveView() int32 { return 2 }

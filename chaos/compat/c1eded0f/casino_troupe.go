@@ -9,6 +9,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
 	room2 "github.com/troupe-go/troupe/gate/room"
+	"github.com/troupe-go/troupe/gate/room/roomwire"
 	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/wire"
 )
@@ -38,177 +39,6 @@ func (r PlayerRef) With(ctx context.Context) PlayerRef {
 	return PlayerRef{r.Handle.With(ctx)}
 }
 
-// RoomCall calls the handler Player.RoomCall and waits for its reply.
-//
-// RoomCall passes a command to the player's room, and returns its reply. Generated clients call it.
-func (r PlayerRef) RoomCall(ctx context.Context, kind string, method int32, args []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerRoomCall, playerRoomCallArgs{Kind: kind, Method: method, Args: args})
-	return reply.Reply, err
-}
-
-// SendRoomCall sends a one-way message to Player.RoomCall without waiting.
-func (r PlayerRef) SendRoomCall(kind string, method int32, args []byte) error {
-	return troupe.Post(r.Handle, &playerRoomCall, playerRoomCallArgs{Kind: kind, Method: method, Args: args})
-}
-
-// RoomSend calls the handler Player.RoomSend and waits for its reply.
-//
-// RoomSend passes a command to the player's room without waiting. Generated clients call it.
-func (r PlayerRef) RoomSend(ctx context.Context, kind string, method int32, args []byte) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerRoomSend, playerRoomSendArgs{Kind: kind, Method: method, Args: args})
-	return err
-}
-
-// SendRoomSend sends a one-way message to Player.RoomSend without waiting.
-func (r PlayerRef) SendRoomSend(kind string, method int32, args []byte) error {
-	return troupe.Post(r.Handle, &playerRoomSend, playerRoomSendArgs{Kind: kind, Method: method, Args: args})
-}
-
-// Session calls the handler Player.Session and waits for its reply.
-//
-// Session receives the events of the gateway. The end of a session ends neither a search nor a seat.
-// Both expire, so a reload of the page is a short absence like any other.
-func (r PlayerRef) Session(ctx context.Context, e gate.SessionEvent) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerSession, playerSessionArgs{E: e})
-	return err
-}
-
-// SendSession sends a one-way message to Player.Session without waiting.
-func (r PlayerRef) SendSession(e gate.SessionEvent) error {
-	return troupe.Post(r.Handle, &playerSession, playerSessionArgs{E: e})
-}
-
-// Leave calls the handler Player.Leave and waits for its reply.
-//
-// Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
-// Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
-// If a match has just been found, Leave fails with matchmaking.ErrMatched.
-func (r PlayerRef) Leave(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerLeave, playerLeaveArgs{})
-	return err
-}
-
-// SendLeave sends a one-way message to Player.Leave without waiting.
-func (r PlayerRef) SendLeave() error {
-	return troupe.Post(r.Handle, &playerLeave, playerLeaveArgs{})
-}
-
-// Erase calls the handler Player.Erase and waits for its reply.
-//
-// Erase removes the player from its queue, rooms and party, and deletes Doc. Package account calls
-// it. A game with other data declares its own Erase, and calls this method last.
-func (r PlayerRef) Erase(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerErase, playerEraseArgs{})
-	return err
-}
-
-// SendErase sends a one-way message to Player.Erase without waiting.
-func (r PlayerRef) SendErase() error {
-	return troupe.Post(r.Handle, &playerErase, playerEraseArgs{})
-}
-
-// RoomMessage calls the handler Player.RoomMessage and waits for its reply.
-//
-// RoomMessage receives the messages of this package. Games do not call it.
-func (r PlayerRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerRoomMessage, playerRoomMessageArgs{Data: data})
-	return reply.Reply, err
-}
-
-// SendRoomMessage sends a one-way message to Player.RoomMessage without waiting.
-func (r PlayerRef) SendRoomMessage(data []byte) error {
-	return troupe.Post(r.Handle, &playerRoomMessage, playerRoomMessageArgs{Data: data})
-}
-
-// CreateParty calls the handler Player.CreateParty and waits for its reply.
-//
-// CreateParty creates a party with the player as its leader, and returns its invitation code. For a
-// player who is in a party, it returns the code of that party. The code is also in State.Party.
-//
-// CreateParty fails with ErrTooManyAttempts.
-func (r PlayerRef) CreateParty(ctx context.Context) (string, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerCreateParty, playerCreatePartyArgs{})
-	return reply.Code, err
-}
-
-// SendCreateParty sends a one-way message to Player.CreateParty without waiting.
-func (r PlayerRef) SendCreateParty() error {
-	return troupe.Post(r.Handle, &playerCreateParty, playerCreatePartyArgs{})
-}
-
-// JoinParty calls the handler Player.JoinParty and waits for its reply.
-//
-// JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
-// hyphens in the code do not matter.
-//
-// JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
-func (r PlayerRef) JoinParty(ctx context.Context, code string) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerJoinParty, playerJoinPartyArgs{Code: code})
-	return err
-}
-
-// SendJoinParty sends a one-way message to Player.JoinParty without waiting.
-func (r PlayerRef) SendJoinParty(code string) error {
-	return troupe.Post(r.Handle, &playerJoinParty, playerJoinPartyArgs{Code: code})
-}
-
-// LeaveParty calls the handler Player.LeaveParty and waits for its reply.
-//
-// LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
-func (r PlayerRef) LeaveParty(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerLeaveParty, playerLeavePartyArgs{})
-	return err
-}
-
-// SendLeaveParty sends a one-way message to Player.LeaveParty without waiting.
-func (r PlayerRef) SendLeaveParty() error {
-	return troupe.Post(r.Handle, &playerLeaveParty, playerLeavePartyArgs{})
-}
-
-// RemoveFromParty calls the handler Player.RemoveFromParty and waits for its reply.
-//
-// RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
-// That player cannot join this party again.
-//
-// RemoveFromParty fails with ErrNoParty or ErrNotLeader.
-func (r PlayerRef) RemoveFromParty(ctx context.Context, member int32) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerRemoveFromParty, playerRemoveFromPartyArgs{Member: member})
-	return err
-}
-
-// SendRemoveFromParty sends a one-way message to Player.RemoveFromParty without waiting.
-func (r PlayerRef) SendRemoveFromParty(member int32) error {
-	return troupe.Post(r.Handle, &playerRemoveFromParty, playerRemoveFromPartyArgs{Member: member})
-}
-
-// Matchmaking calls the handler Player.Matchmaking and waits for its reply.
-//
-// Matchmaking receives the events of package matchmaking.
-func (r PlayerRef) Matchmaking(ctx context.Context, e matchmaking.Event) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerMatchmaking, playerMatchmakingArgs{E: e})
-	return err
-}
-
-// SendMatchmaking sends a one-way message to Player.Matchmaking without waiting.
-func (r PlayerRef) SendMatchmaking(e matchmaking.Event) error {
-	return troupe.Post(r.Handle, &playerMatchmaking, playerMatchmakingArgs{E: e})
-}
-
-// AbortRoom calls the handler Player.AbortRoom and waits for its reply.
-//
-// AbortRoom aborts the player's room; see Room.AbortRoom. Operators call it in the console. If the
-// room fails, AbortRoom still frees this player's seat, and returns the room's error. A seat with a
-// stake is freed only if the database has that seat.
-func (r PlayerRef) AbortRoom(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerAbortRoom, playerAbortRoomArgs{})
-	return err
-}
-
-// SendAbortRoom sends a one-way message to Player.AbortRoom without waiting.
-func (r PlayerRef) SendAbortRoom() error {
-	return troupe.Post(r.Handle, &playerAbortRoom, playerAbortRoomArgs{})
-}
-
 // Sit calls the handler Player.Sit and waits for its reply.
 //
 // Sit opens or joins the table with a key. Without a key, it joins any table of the mode "open".
@@ -235,9 +65,170 @@ func (r PlayerRef) SendLoot(name string) error {
 	return troupe.Post(r.Handle, &playerLoot, playerLootArgs{Name: name})
 }
 
+// RoomCall calls the handler Player.RoomCall and waits for its reply.
+//
+// RoomCall passes a command to the player's room, and returns its reply. Generated clients call it.
+func (r PlayerRef) RoomCall(ctx context.Context, kind string, method int32, args []byte) ([]byte, error) {
+	return roomwire.CallPlayerRoomCall(ctx, r.Handle, &playerRoomCall, kind, method, args)
+}
+
+// SendRoomCall sends a one-way message to Player.RoomCall without waiting.
+func (r PlayerRef) SendRoomCall(kind string, method int32, args []byte) error {
+	return roomwire.SendPlayerRoomCall(r.Handle, &playerRoomCall, kind, method, args)
+}
+
+// RoomSend calls the handler Player.RoomSend and waits for its reply.
+//
+// RoomSend passes a command to the player's room without waiting. Generated clients call it.
+func (r PlayerRef) RoomSend(ctx context.Context, kind string, method int32, args []byte) error {
+	return roomwire.CallPlayerRoomSend(ctx, r.Handle, &playerRoomSend, kind, method, args)
+}
+
+// SendRoomSend sends a one-way message to Player.RoomSend without waiting.
+func (r PlayerRef) SendRoomSend(kind string, method int32, args []byte) error {
+	return roomwire.SendPlayerRoomSend(r.Handle, &playerRoomSend, kind, method, args)
+}
+
+// Session calls the handler Player.Session and waits for its reply.
+//
+// Session receives the events of the gateway. The end of a session ends neither a search nor a seat.
+// Both expire, so a reload of the page is a short absence like any other.
+func (r PlayerRef) Session(ctx context.Context, e gate.SessionEvent) error {
+	return roomwire.CallPlayerSession(ctx, r.Handle, &playerSession, e)
+}
+
+// SendSession sends a one-way message to Player.Session without waiting.
+func (r PlayerRef) SendSession(e gate.SessionEvent) error {
+	return roomwire.SendPlayerSession(r.Handle, &playerSession, e)
+}
+
+// Leave calls the handler Player.Leave and waits for its reply.
+//
+// Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
+// Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
+// If a match has just been found, Leave fails with matchmaking.ErrMatched.
+func (r PlayerRef) Leave(ctx context.Context) error {
+	return roomwire.CallPlayerLeave(ctx, r.Handle, &playerLeave)
+}
+
+// SendLeave sends a one-way message to Player.Leave without waiting.
+func (r PlayerRef) SendLeave() error {
+	return roomwire.SendPlayerLeave(r.Handle, &playerLeave)
+}
+
+// Erase calls the handler Player.Erase and waits for its reply.
+//
+// Erase removes the player from its queue, rooms and party, and deletes Doc. Package account calls
+// it. A game with other data declares its own Erase, and calls this method last.
+func (r PlayerRef) Erase(ctx context.Context) error {
+	return roomwire.CallPlayerErase(ctx, r.Handle, &playerErase)
+}
+
+// SendErase sends a one-way message to Player.Erase without waiting.
+func (r PlayerRef) SendErase() error {
+	return roomwire.SendPlayerErase(r.Handle, &playerErase)
+}
+
+// RoomMessage calls the handler Player.RoomMessage and waits for its reply.
+//
+// RoomMessage receives the messages of this package. Games do not call it.
+func (r PlayerRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
+	return roomwire.CallPlayerRoomMessage(ctx, r.Handle, &playerRoomMessage, data)
+}
+
+// SendRoomMessage sends a one-way message to Player.RoomMessage without waiting.
+func (r PlayerRef) SendRoomMessage(data []byte) error {
+	return roomwire.SendPlayerRoomMessage(r.Handle, &playerRoomMessage, data)
+}
+
+// CreateParty calls the handler Player.CreateParty and waits for its reply.
+//
+// CreateParty creates a party with the player as its leader, and returns its invitation code. For a
+// player who is in a party, it returns the code of that party. The code is also in State.Party.
+//
+// CreateParty fails with ErrTooManyAttempts.
+func (r PlayerRef) CreateParty(ctx context.Context) (string, error) {
+	return roomwire.CallPlayerCreateParty(ctx, r.Handle, &playerCreateParty)
+}
+
+// SendCreateParty sends a one-way message to Player.CreateParty without waiting.
+func (r PlayerRef) SendCreateParty() error {
+	return roomwire.SendPlayerCreateParty(r.Handle, &playerCreateParty)
+}
+
+// JoinParty calls the handler Player.JoinParty and waits for its reply.
+//
+// JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
+// hyphens in the code do not matter.
+//
+// JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
+func (r PlayerRef) JoinParty(ctx context.Context, code string) error {
+	return roomwire.CallPlayerJoinParty(ctx, r.Handle, &playerJoinParty, code)
+}
+
+// SendJoinParty sends a one-way message to Player.JoinParty without waiting.
+func (r PlayerRef) SendJoinParty(code string) error {
+	return roomwire.SendPlayerJoinParty(r.Handle, &playerJoinParty, code)
+}
+
+// LeaveParty calls the handler Player.LeaveParty and waits for its reply.
+//
+// LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
+func (r PlayerRef) LeaveParty(ctx context.Context) error {
+	return roomwire.CallPlayerLeaveParty(ctx, r.Handle, &playerLeaveParty)
+}
+
+// SendLeaveParty sends a one-way message to Player.LeaveParty without waiting.
+func (r PlayerRef) SendLeaveParty() error {
+	return roomwire.SendPlayerLeaveParty(r.Handle, &playerLeaveParty)
+}
+
+// RemoveFromParty calls the handler Player.RemoveFromParty and waits for its reply.
+//
+// RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
+// That player cannot join this party again.
+//
+// RemoveFromParty fails with ErrNoParty or ErrNotLeader.
+func (r PlayerRef) RemoveFromParty(ctx context.Context, member int32) error {
+	return roomwire.CallPlayerRemoveFromParty(ctx, r.Handle, &playerRemoveFromParty, member)
+}
+
+// SendRemoveFromParty sends a one-way message to Player.RemoveFromParty without waiting.
+func (r PlayerRef) SendRemoveFromParty(member int32) error {
+	return roomwire.SendPlayerRemoveFromParty(r.Handle, &playerRemoveFromParty, member)
+}
+
+// Matchmaking calls the handler Player.Matchmaking and waits for its reply.
+//
+// Matchmaking receives the events of package matchmaking.
+func (r PlayerRef) Matchmaking(ctx context.Context, e matchmaking.Event) error {
+	return roomwire.CallPlayerMatchmaking(ctx, r.Handle, &playerMatchmaking, e)
+}
+
+// SendMatchmaking sends a one-way message to Player.Matchmaking without waiting.
+func (r PlayerRef) SendMatchmaking(e matchmaking.Event) error {
+	return roomwire.SendPlayerMatchmaking(r.Handle, &playerMatchmaking, e)
+}
+
+// AbortRoom calls the handler Player.AbortRoom and waits for its reply.
+//
+// AbortRoom aborts the player's room; see Room.AbortRoom. Operators call it in the console. If the
+// room fails, AbortRoom still frees this player's seat, and returns the room's error. A seat with a
+// stake is freed only if the database has that seat.
+func (r PlayerRef) AbortRoom(ctx context.Context) error {
+	return roomwire.CallPlayerAbortRoom(ctx, r.Handle, &playerAbortRoom)
+}
+
+// SendAbortRoom sends a one-way message to Player.AbortRoom without waiting.
+func (r PlayerRef) SendAbortRoom() error {
+	return roomwire.SendPlayerAbortRoom(r.Handle, &playerAbortRoom)
+}
+
 // playerHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type playerHandlers interface {
+	Sit(ctx context.Context, key string, opens bool, buyIn int64) error
+	Loot(ctx context.Context, name string) error
 	RoomCall(ctx context.Context, kind string, method int32, args []byte) ([]byte, error)
 	RoomSend(ctx context.Context, kind string, method int32, args []byte) error
 	Session(ctx context.Context, e gate.SessionEvent) error
@@ -250,8 +241,6 @@ type playerHandlers interface {
 	RemoveFromParty(ctx context.Context, member int32) error
 	Matchmaking(ctx context.Context, e matchmaking.Event) error
 	AbortRoom(ctx context.Context) error
-	Sit(ctx context.Context, key string, opens bool, buyIn int64) error
-	Loot(ctx context.Context, name string) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
@@ -263,332 +252,13 @@ var playerMethods = []troupe.AnyMethod{&playerSession, &playerLeave, &playerEras
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
 
-type playerRoomCallArgs struct {
-	Kind   string `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-}
-
-type playerRoomCallReply struct {
-	Reply []byte `troupe:"1"`
-}
-
-var playerRoomCall = troupe.Method[playerRoomCallArgs, playerRoomCallReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:      "RoomCall",
-		Number:    16382,
-		Access:    troupe.AccessClient,
-		ArgNames:  []string{"kind", "method", "args"},
-		Secret:    []string{"args"},
-		NoHistory: true,
-	},
-	Invoke:      playerInvokeRoomCall,
-	AppendArgs:  playerRoomCallAppendArgs,
-	ParseArgs:   playerRoomCallParseArgs,
-	AppendReply: playerRoomCallAppendReply,
-	ParseReply:  playerRoomCallParseReply,
-}
-
-func playerInvokeRoomCall(ctx context.Context, self any, args *playerRoomCallArgs, reply *playerRoomCallReply) (err error) {
-	reply.Reply, err = self.(playerHandlers).RoomCall(ctx, args.Kind, args.Method, args.Args)
-	return err
-}
-
-type playerRoomSendArgs struct {
-	Kind   string `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-}
-
-type playerRoomSendReply struct {
-}
-
-var playerRoomSend = troupe.Method[playerRoomSendArgs, playerRoomSendReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:      "RoomSend",
-		Number:    16383,
-		Access:    troupe.AccessClient,
-		ArgNames:  []string{"kind", "method", "args"},
-		Secret:    []string{"args"},
-		NoHistory: true,
-	},
-	Invoke:      playerInvokeRoomSend,
-	AppendArgs:  playerRoomSendAppendArgs,
-	ParseArgs:   playerRoomSendParseArgs,
-	AppendReply: playerRoomSendAppendReply,
-	ParseReply:  playerRoomSendParseReply,
-}
-
-func playerInvokeRoomSend(ctx context.Context, self any, args *playerRoomSendArgs, _ *playerRoomSendReply) (err error) {
-	err = self.(playerHandlers).RoomSend(ctx, args.Kind, args.Method, args.Args)
-	return err
-}
-
-type playerSessionArgs struct {
-	E gate.SessionEvent `troupe:"1"`
-}
-
-type playerSessionReply struct {
-}
-
-var playerSession = troupe.Method[playerSessionArgs, playerSessionReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Session",
-		Number:   1,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"e"},
-	},
-	Invoke:      playerInvokeSession,
-	AppendArgs:  playerSessionAppendArgs,
-	ParseArgs:   playerSessionParseArgs,
-	AppendReply: playerSessionAppendReply,
-	ParseReply:  playerSessionParseReply,
-}
-
-func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs, _ *playerSessionReply) (err error) {
-	err = self.(playerHandlers).Session(ctx, args.E)
-	return err
-}
-
-type playerLeaveArgs struct {
-}
-
-type playerLeaveReply struct {
-}
-
-var playerLeave = troupe.Method[playerLeaveArgs, playerLeaveReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "Leave",
-		Number: 2,
-		Access: troupe.AccessClient,
-	},
-	Invoke:      playerInvokeLeave,
-	AppendArgs:  playerLeaveAppendArgs,
-	ParseArgs:   playerLeaveParseArgs,
-	AppendReply: playerLeaveAppendReply,
-	ParseReply:  playerLeaveParseReply,
-}
-
-func playerInvokeLeave(ctx context.Context, self any, _ *playerLeaveArgs, _ *playerLeaveReply) (err error) {
-	err = self.(playerHandlers).Leave(ctx)
-	return err
-}
-
-type playerEraseArgs struct {
-}
-
-type playerEraseReply struct {
-}
-
-var playerErase = troupe.Method[playerEraseArgs, playerEraseReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "Erase",
-		Number: 3,
-		Access: troupe.AccessServer,
-	},
-	Invoke:      playerInvokeErase,
-	AppendArgs:  playerEraseAppendArgs,
-	ParseArgs:   playerEraseParseArgs,
-	AppendReply: playerEraseAppendReply,
-	ParseReply:  playerEraseParseReply,
-}
-
-func playerInvokeErase(ctx context.Context, self any, _ *playerEraseArgs, _ *playerEraseReply) (err error) {
-	err = self.(playerHandlers).Erase(ctx)
-	return err
-}
-
-type playerRoomMessageArgs struct {
-	Data []byte `troupe:"1"`
-}
-
-type playerRoomMessageReply struct {
-	Reply []byte `troupe:"1"`
-}
-
-var playerRoomMessage = troupe.Method[playerRoomMessageArgs, playerRoomMessageReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomMessage",
-		Number:   4,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"data"},
-	},
-	Invoke:      playerInvokeRoomMessage,
-	AppendArgs:  playerRoomMessageAppendArgs,
-	ParseArgs:   playerRoomMessageParseArgs,
-	AppendReply: playerRoomMessageAppendReply,
-	ParseReply:  playerRoomMessageParseReply,
-}
-
-func playerInvokeRoomMessage(ctx context.Context, self any, args *playerRoomMessageArgs, reply *playerRoomMessageReply) (err error) {
-	reply.Reply, err = self.(playerHandlers).RoomMessage(ctx, args.Data)
-	return err
-}
-
-type playerCreatePartyArgs struct {
-}
-
-type playerCreatePartyReply struct {
-	Code string `troupe:"1"`
-}
-
-var playerCreateParty = troupe.Method[playerCreatePartyArgs, playerCreatePartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "CreateParty",
-		Number: 5,
-		Access: troupe.AccessClient,
-	},
-	Invoke:      playerInvokeCreateParty,
-	AppendArgs:  playerCreatePartyAppendArgs,
-	ParseArgs:   playerCreatePartyParseArgs,
-	AppendReply: playerCreatePartyAppendReply,
-	ParseReply:  playerCreatePartyParseReply,
-}
-
-func playerInvokeCreateParty(ctx context.Context, self any, _ *playerCreatePartyArgs, reply *playerCreatePartyReply) (err error) {
-	reply.Code, err = self.(playerHandlers).CreateParty(ctx)
-	return err
-}
-
-type playerJoinPartyArgs struct {
-	Code string `troupe:"1"`
-}
-
-type playerJoinPartyReply struct {
-}
-
-var playerJoinParty = troupe.Method[playerJoinPartyArgs, playerJoinPartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "JoinParty",
-		Number:   6,
-		Access:   troupe.AccessClient,
-		MaxBytes: 256,
-		ArgNames: []string{"code"},
-		Secret:   []string{"code"},
-	},
-	Invoke:      playerInvokeJoinParty,
-	AppendArgs:  playerJoinPartyAppendArgs,
-	ParseArgs:   playerJoinPartyParseArgs,
-	AppendReply: playerJoinPartyAppendReply,
-	ParseReply:  playerJoinPartyParseReply,
-}
-
-func playerInvokeJoinParty(ctx context.Context, self any, args *playerJoinPartyArgs, _ *playerJoinPartyReply) (err error) {
-	err = self.(playerHandlers).JoinParty(ctx, args.Code)
-	return err
-}
-
-type playerLeavePartyArgs struct {
-}
-
-type playerLeavePartyReply struct {
-}
-
-var playerLeaveParty = troupe.Method[playerLeavePartyArgs, playerLeavePartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "LeaveParty",
-		Number: 7,
-		Access: troupe.AccessClient,
-	},
-	Invoke:      playerInvokeLeaveParty,
-	AppendArgs:  playerLeavePartyAppendArgs,
-	ParseArgs:   playerLeavePartyParseArgs,
-	AppendReply: playerLeavePartyAppendReply,
-	ParseReply:  playerLeavePartyParseReply,
-}
-
-func playerInvokeLeaveParty(ctx context.Context, self any, _ *playerLeavePartyArgs, _ *playerLeavePartyReply) (err error) {
-	err = self.(playerHandlers).LeaveParty(ctx)
-	return err
-}
-
-type playerRemoveFromPartyArgs struct {
-	Member int32 `troupe:"1"`
-}
-
-type playerRemoveFromPartyReply struct {
-}
-
-var playerRemoveFromParty = troupe.Method[playerRemoveFromPartyArgs, playerRemoveFromPartyReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RemoveFromParty",
-		Number:   8,
-		Access:   troupe.AccessClient,
-		ArgNames: []string{"member"},
-	},
-	Invoke:      playerInvokeRemoveFromParty,
-	AppendArgs:  playerRemoveFromPartyAppendArgs,
-	ParseArgs:   playerRemoveFromPartyParseArgs,
-	AppendReply: playerRemoveFromPartyAppendReply,
-	ParseReply:  playerRemoveFromPartyParseReply,
-}
-
-func playerInvokeRemoveFromParty(ctx context.Context, self any, args *playerRemoveFromPartyArgs, _ *playerRemoveFromPartyReply) (err error) {
-	err = self.(playerHandlers).RemoveFromParty(ctx, args.Member)
-	return err
-}
-
-type playerMatchmakingArgs struct {
-	E matchmaking.Event `troupe:"1"`
-}
-
-type playerMatchmakingReply struct {
-}
-
-var playerMatchmaking = troupe.Method[playerMatchmakingArgs, playerMatchmakingReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Matchmaking",
-		Number:   9,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"e"},
-	},
-	Invoke:      playerInvokeMatchmaking,
-	AppendArgs:  playerMatchmakingAppendArgs,
-	ParseArgs:   playerMatchmakingParseArgs,
-	AppendReply: playerMatchmakingAppendReply,
-	ParseReply:  playerMatchmakingParseReply,
-}
-
-func playerInvokeMatchmaking(ctx context.Context, self any, args *playerMatchmakingArgs, _ *playerMatchmakingReply) (err error) {
-	err = self.(playerHandlers).Matchmaking(ctx, args.E)
-	return err
-}
-
-type playerAbortRoomArgs struct {
-}
-
-type playerAbortRoomReply struct {
-}
-
-var playerAbortRoom = troupe.Method[playerAbortRoomArgs, playerAbortRoomReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:    "AbortRoom",
-		Number:  10,
-		Access:  troupe.AccessServer,
-		Support: true,
-	},
-	Invoke:      playerInvokeAbortRoom,
-	AppendArgs:  playerAbortRoomAppendArgs,
-	ParseArgs:   playerAbortRoomParseArgs,
-	AppendReply: playerAbortRoomAppendReply,
-	ParseReply:  playerAbortRoomParseReply,
-}
-
-func playerInvokeAbortRoom(ctx context.Context, self any, _ *playerAbortRoomArgs, _ *playerAbortRoomReply) (err error) {
-	err = self.(playerHandlers).AbortRoom(ctx)
-	return err
-}
-
 type playerSitArgs struct {
 	Key   string `troupe:"1"`
 	Opens bool   `troupe:"2"`
 	BuyIn int64  `troupe:"3"`
 }
 
-type playerSitReply struct {
-}
-
-var playerSit = troupe.Method[playerSitArgs, playerSitReply]{
+var playerSit = troupe.Method[playerSitArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Sit",
 		Number:   11,
@@ -598,11 +268,11 @@ var playerSit = troupe.Method[playerSitArgs, playerSitReply]{
 	Invoke:      playerInvokeSit,
 	AppendArgs:  playerSitAppendArgs,
 	ParseArgs:   playerSitParseArgs,
-	AppendReply: playerSitAppendReply,
-	ParseReply:  playerSitParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeSit(ctx context.Context, self any, args *playerSitArgs, _ *playerSitReply) (err error) {
+func playerInvokeSit(ctx context.Context, self any, args *playerSitArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Sit(ctx, args.Key, args.Opens, args.BuyIn)
 	return err
 }
@@ -611,10 +281,7 @@ type playerLootArgs struct {
 	Name string `troupe:"1"`
 }
 
-type playerLootReply struct {
-}
-
-var playerLoot = troupe.Method[playerLootArgs, playerLootReply]{
+var playerLoot = troupe.Method[playerLootArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Loot",
 		Number:   12,
@@ -624,14 +291,38 @@ var playerLoot = troupe.Method[playerLootArgs, playerLootReply]{
 	Invoke:      playerInvokeLoot,
 	AppendArgs:  playerLootAppendArgs,
 	ParseArgs:   playerLootParseArgs,
-	AppendReply: playerLootAppendReply,
-	ParseReply:  playerLootParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func playerInvokeLoot(ctx context.Context, self any, args *playerLootArgs, _ *playerLootReply) (err error) {
+func playerInvokeLoot(ctx context.Context, self any, args *playerLootArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Loot(ctx, args.Name)
 	return err
 }
+
+var playerRoomCall = troupe.InheritedMethod{Number: 16382, New: roomwire.NewPlayerRoomCall}
+
+var playerRoomSend = troupe.InheritedMethod{Number: 16383, New: roomwire.NewPlayerRoomSend}
+
+var playerSession = troupe.InheritedMethod{Number: 1, New: roomwire.NewPlayerSession}
+
+var playerLeave = troupe.InheritedMethod{Number: 2, New: roomwire.NewPlayerLeave}
+
+var playerErase = troupe.InheritedMethod{Number: 3, New: roomwire.NewPlayerErase}
+
+var playerRoomMessage = troupe.InheritedMethod{Number: 4, New: roomwire.NewPlayerRoomMessage}
+
+var playerCreateParty = troupe.InheritedMethod{Number: 5, New: roomwire.NewPlayerCreateParty}
+
+var playerJoinParty = troupe.InheritedMethod{Number: 6, New: roomwire.NewPlayerJoinParty}
+
+var playerLeaveParty = troupe.InheritedMethod{Number: 7, New: roomwire.NewPlayerLeaveParty}
+
+var playerRemoveFromParty = troupe.InheritedMethod{Number: 8, New: roomwire.NewPlayerRemoveFromParty}
+
+var playerMatchmaking = troupe.InheritedMethod{Number: 9, New: roomwire.NewPlayerMatchmaking}
+
+var playerAbortRoom = troupe.InheritedMethod{Number: 10, New: roomwire.NewPlayerAbortRoom}
 
 // TableRef is a typed reference to one actor of kind "table".
 type TableRef struct {
@@ -658,48 +349,6 @@ func (r TableRef) With(ctx context.Context) TableRef {
 	return TableRef{r.Handle.With(ctx)}
 }
 
-// RoomCommand calls the handler Table.RoomCommand and waits for its reply.
-//
-// RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
-// place if the room has commands. Games do not call it.
-func (r TableRef) RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &tableRoomCommand, tableRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
-	return reply.Reply, err
-}
-
-// SendRoomCommand sends a one-way message to Table.RoomCommand without waiting.
-func (r TableRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay bool) error {
-	return troupe.Post(r.Handle, &tableRoomCommand, tableRoomCommandArgs{Pass: pass, Method: method, Args: args, OneWay: oneWay})
-}
-
-// AbortRoom calls the handler Table.AbortRoom and waits for its reply.
-//
-// AbortRoom ends the game without results: each player that has none yet gets a Result with
-// Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
-// nothing after the room has ended, unless the room is paused.
-func (r TableRef) AbortRoom(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &tableAbortRoom, tableAbortRoomArgs{})
-	return err
-}
-
-// SendAbortRoom sends a one-way message to Table.AbortRoom without waiting.
-func (r TableRef) SendAbortRoom() error {
-	return troupe.Post(r.Handle, &tableAbortRoom, tableAbortRoomArgs{})
-}
-
-// RoomMessage calls the handler Table.RoomMessage and waits for its reply.
-//
-// RoomMessage receives the messages of this package. Games do not call it.
-func (r TableRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &tableRoomMessage, tableRoomMessageArgs{Data: data})
-	return reply.Reply, err
-}
-
-// SendRoomMessage sends a one-way message to Table.RoomMessage without waiting.
-func (r TableRef) SendRoomMessage(data []byte) error {
-	return troupe.Post(r.Handle, &tableRoomMessage, tableRoomMessageArgs{Data: data})
-}
-
 // Move calls the handler Table.Move and waits for its reply.
 //
 // Move moves a stake. The first move makes the table public.
@@ -713,13 +362,54 @@ func (r TableRef) SendMove(from room2.Seat, to room2.Seat, amount int64) error {
 	return troupe.Post(r.Handle, &tableMove, tableMoveArgs{From: from, To: to, Amount: amount})
 }
 
+// RoomCommand calls the handler Table.RoomCommand and waits for its reply.
+//
+// RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
+// place if the room has commands. Games do not call it.
+func (r TableRef) RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error) {
+	return roomwire.CallRoomRoomCommand(ctx, r.Handle, &tableRoomCommand, pass, method, args, oneWay)
+}
+
+// SendRoomCommand sends a one-way message to Table.RoomCommand without waiting.
+func (r TableRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay bool) error {
+	return roomwire.SendRoomRoomCommand(r.Handle, &tableRoomCommand, pass, method, args, oneWay)
+}
+
+// AbortRoom calls the handler Table.AbortRoom and waits for its reply.
+//
+// AbortRoom ends the game without results: each player that has none yet gets a Result with
+// Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
+// nothing after the room has ended, unless the room is paused.
+//
+// A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+func (r TableRef) AbortRoom(ctx context.Context) error {
+	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &tableAbortRoom)
+}
+
+// SendAbortRoom sends a one-way message to Table.AbortRoom without waiting.
+func (r TableRef) SendAbortRoom() error {
+	return roomwire.SendRoomAbortRoom(r.Handle, &tableAbortRoom)
+}
+
+// RoomMessage calls the handler Table.RoomMessage and waits for its reply.
+//
+// RoomMessage receives the messages of this package. Games do not call it.
+func (r TableRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
+	return roomwire.CallRoomRoomMessage(ctx, r.Handle, &tableRoomMessage, data)
+}
+
+// SendRoomMessage sends a one-way message to Table.RoomMessage without waiting.
+func (r TableRef) SendRoomMessage(data []byte) error {
+	return roomwire.SendRoomRoomMessage(r.Handle, &tableRoomMessage, data)
+}
+
 // tableHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type tableHandlers interface {
+	Move(ctx context.Context, from room2.Seat, to room2.Seat, amount int64) error
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
-	Move(ctx context.Context, from room2.Seat, to room2.Seat, amount int64) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
@@ -731,99 +421,13 @@ var tableMethods = []troupe.AnyMethod{&tableRoomCommand, &tableAbortRoom, &table
 // TroupeMethods implements troupe.Dispatcher.
 func (*Table) TroupeMethods() []troupe.AnyMethod { return tableMethods }
 
-type tableRoomCommandArgs struct {
-	Pass   int64  `troupe:"1"`
-	Method int32  `troupe:"2"`
-	Args   []byte `troupe:"3"`
-	OneWay bool   `troupe:"4"`
-}
-
-type tableRoomCommandReply struct {
-	Reply []byte `troupe:"1"`
-}
-
-var tableRoomCommand = troupe.Method[tableRoomCommandArgs, tableRoomCommandReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomCommand",
-		Number:   1,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"pass", "method", "args", "oneWay"},
-		Secret:   []string{"args"},
-	},
-	Invoke:      tableInvokeRoomCommand,
-	AppendArgs:  tableRoomCommandAppendArgs,
-	ParseArgs:   tableRoomCommandParseArgs,
-	AppendReply: tableRoomCommandAppendReply,
-	ParseReply:  tableRoomCommandParseReply,
-}
-
-func tableInvokeRoomCommand(ctx context.Context, self any, args *tableRoomCommandArgs, reply *tableRoomCommandReply) (err error) {
-	reply.Reply, err = room2.Dispatch(ctx, self, tableCommands, args.Pass, args.Method, args.Args, args.OneWay)
-	return err
-}
-
-type tableAbortRoomArgs struct {
-}
-
-type tableAbortRoomReply struct {
-}
-
-var tableAbortRoom = troupe.Method[tableAbortRoomArgs, tableAbortRoomReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:    "AbortRoom",
-		Number:  2,
-		Access:  troupe.AccessServer,
-		Support: true,
-	},
-	Invoke:      tableInvokeAbortRoom,
-	AppendArgs:  tableAbortRoomAppendArgs,
-	ParseArgs:   tableAbortRoomParseArgs,
-	AppendReply: tableAbortRoomAppendReply,
-	ParseReply:  tableAbortRoomParseReply,
-}
-
-func tableInvokeAbortRoom(ctx context.Context, self any, _ *tableAbortRoomArgs, _ *tableAbortRoomReply) (err error) {
-	err = self.(tableHandlers).AbortRoom(ctx)
-	return err
-}
-
-type tableRoomMessageArgs struct {
-	Data []byte `troupe:"1"`
-}
-
-type tableRoomMessageReply struct {
-	Reply []byte `troupe:"1"`
-}
-
-var tableRoomMessage = troupe.Method[tableRoomMessageArgs, tableRoomMessageReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "RoomMessage",
-		Number:   3,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"data"},
-	},
-	Invoke:      tableInvokeRoomMessage,
-	AppendArgs:  tableRoomMessageAppendArgs,
-	ParseArgs:   tableRoomMessageParseArgs,
-	AppendReply: tableRoomMessageAppendReply,
-	ParseReply:  tableRoomMessageParseReply,
-}
-
-func tableInvokeRoomMessage(ctx context.Context, self any, args *tableRoomMessageArgs, reply *tableRoomMessageReply) (err error) {
-	reply.Reply, err = self.(tableHandlers).RoomMessage(ctx, args.Data)
-	return err
-}
-
 type tableMoveArgs struct {
 	From   room2.Seat `troupe:"1"`
 	To     room2.Seat `troupe:"2"`
 	Amount int64      `troupe:"3"`
 }
 
-type tableMoveReply struct {
-}
-
-var tableMove = troupe.Method[tableMoveArgs, tableMoveReply]{
+var tableMove = troupe.Method[tableMoveArgs, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Move",
 		Number:   4,
@@ -833,665 +437,26 @@ var tableMove = troupe.Method[tableMoveArgs, tableMoveReply]{
 	Invoke:      tableInvokeMove,
 	AppendArgs:  tableMoveAppendArgs,
 	ParseArgs:   tableMoveParseArgs,
-	AppendReply: tableMoveAppendReply,
-	ParseReply:  tableMoveParseReply,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
 }
 
-func tableInvokeMove(ctx context.Context, self any, args *tableMoveArgs, _ *tableMoveReply) (err error) {
+func tableInvokeMove(ctx context.Context, self any, args *tableMoveArgs, _ *wire.Empty) (err error) {
 	err = self.(tableHandlers).Move(ctx, args.From, args.To, args.Amount)
 	return err
 }
 
+var tableRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32) troupe.AnyMethod {
+	return roomwire.NewRoomRoomCommand(number, tableCommands)
+}}
+
+var tableAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbortRoom}
+
+var tableRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
+
 // tableCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
 func tableCommands(_ context.Context, _ any, _ room2.Seat, method int32, _ []byte) ([]byte, error) {
 	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "table", method)
-}
-
-func playerRoomCallAppendArgs(b []byte, m *playerRoomCallArgs) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	return b
-}
-
-func playerRoomCallParseArgs(b []byte, m *playerRoomCallArgs) error {
-	*m = playerRoomCallArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 3)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomCallArgs 1:Kind 2:Method 3:Args", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomCallAppendReply(b []byte, m *playerRoomCallReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func playerRoomCallParseReply(b []byte, m *playerRoomCallReply) error {
-	*m = playerRoomCallReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomCallReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomSendAppendArgs(b []byte, m *playerRoomSendArgs) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	return b
-}
-
-func playerRoomSendParseArgs(b []byte, m *playerRoomSendArgs) error {
-	*m = playerRoomSendArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 3)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomSendArgs 1:Kind 2:Method 3:Args", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomSendAppendReply(b []byte, _ *playerRoomSendReply) []byte {
-	return b
-}
-
-func playerRoomSendParseReply(b []byte, m *playerRoomSendReply) error {
-	*m = playerRoomSendReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomSendReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSessionAppendArgs(b []byte, m *playerSessionArgs) []byte {
-	{
-		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		b = troupeAppendgateSessionEvent(b, &m.E, 2)
-		b = wire.PutClose(b, start)
-	}
-	return b
-}
-
-func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
-	*m = playerSessionArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // E
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionEvent(content, &m.E, 2); err != nil {
-					return wire.InField("playerSessionArgs.E", err)
-				}
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerSessionArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSessionAppendReply(b []byte, _ *playerSessionReply) []byte {
-	return b
-}
-
-func playerSessionParseReply(b []byte, m *playerSessionReply) error {
-	*m = playerSessionReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSessionReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeaveAppendArgs(b []byte, _ *playerLeaveArgs) []byte {
-	return b
-}
-
-func playerLeaveParseArgs(b []byte, m *playerLeaveArgs) error {
-	*m = playerLeaveArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeaveAppendReply(b []byte, _ *playerLeaveReply) []byte {
-	return b
-}
-
-func playerLeaveParseReply(b []byte, m *playerLeaveReply) error {
-	*m = playerLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerEraseAppendArgs(b []byte, _ *playerEraseArgs) []byte {
-	return b
-}
-
-func playerEraseParseArgs(b []byte, m *playerEraseArgs) error {
-	*m = playerEraseArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEraseArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerEraseAppendReply(b []byte, _ *playerEraseReply) []byte {
-	return b
-}
-
-func playerEraseParseReply(b []byte, m *playerEraseReply) error {
-	*m = playerEraseReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEraseReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomMessageAppendArgs(b []byte, m *playerRoomMessageArgs) []byte {
-	if len(m.Data) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Data)
-	}
-	return b
-}
-
-func playerRoomMessageParseArgs(b []byte, m *playerRoomMessageArgs) error {
-	*m = playerRoomMessageArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Data
-			m.Data, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomMessageArgs 1:Data", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRoomMessageAppendReply(b []byte, m *playerRoomMessageReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func playerRoomMessageParseReply(b []byte, m *playerRoomMessageReply) error {
-	*m = playerRoomMessageReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerRoomMessageReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCreatePartyAppendArgs(b []byte, _ *playerCreatePartyArgs) []byte {
-	return b
-}
-
-func playerCreatePartyParseArgs(b []byte, m *playerCreatePartyArgs) error {
-	*m = playerCreatePartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerCreatePartyArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCreatePartyAppendReply(b []byte, m *playerCreatePartyReply) []byte {
-	if m.Code != "" {
-		b = wire.PutString(b, 0xa, m.Code)
-	}
-	return b
-}
-
-func playerCreatePartyParseReply(b []byte, m *playerCreatePartyReply) error {
-	*m = playerCreatePartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Code
-			m.Code, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerCreatePartyReply 1:Code", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerJoinPartyAppendArgs(b []byte, m *playerJoinPartyArgs) []byte {
-	if m.Code != "" {
-		b = wire.PutString(b, 0xa, m.Code)
-	}
-	return b
-}
-
-func playerJoinPartyParseArgs(b []byte, m *playerJoinPartyArgs) error {
-	*m = playerJoinPartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Code
-			m.Code, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerJoinPartyArgs 1:Code", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerJoinPartyAppendReply(b []byte, _ *playerJoinPartyReply) []byte {
-	return b
-}
-
-func playerJoinPartyParseReply(b []byte, m *playerJoinPartyReply) error {
-	*m = playerJoinPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerJoinPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeavePartyAppendArgs(b []byte, _ *playerLeavePartyArgs) []byte {
-	return b
-}
-
-func playerLeavePartyParseArgs(b []byte, m *playerLeavePartyArgs) error {
-	*m = playerLeavePartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeavePartyArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeavePartyAppendReply(b []byte, _ *playerLeavePartyReply) []byte {
-	return b
-}
-
-func playerLeavePartyParseReply(b []byte, m *playerLeavePartyReply) error {
-	*m = playerLeavePartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeavePartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRemoveFromPartyAppendArgs(b []byte, m *playerRemoveFromPartyArgs) []byte {
-	if m.Member != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Member))
-	}
-	return b
-}
-
-func playerRemoveFromPartyParseArgs(b []byte, m *playerRemoveFromPartyArgs) error {
-	*m = playerRemoveFromPartyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Member
-			m.Member = int32(v)
-			if uint64(m.Member) != v {
-				i = wire.BadRange
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerRemoveFromPartyArgs 1:Member", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRemoveFromPartyAppendReply(b []byte, _ *playerRemoveFromPartyReply) []byte {
-	return b
-}
-
-func playerRemoveFromPartyParseReply(b []byte, m *playerRemoveFromPartyReply) error {
-	*m = playerRemoveFromPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRemoveFromPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerMatchmakingAppendArgs(b []byte, m *playerMatchmakingArgs) []byte {
-	{
-		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		b = troupeAppendmatchmakingEvent(b, &m.E, 2)
-		b = wire.PutClose(b, start)
-	}
-	return b
-}
-
-func playerMatchmakingParseArgs(b []byte, m *playerMatchmakingArgs) error {
-	*m = playerMatchmakingArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // E
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsematchmakingEvent(content, &m.E, 2); err != nil {
-					return wire.InField("playerMatchmakingArgs.E", err)
-				}
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerMatchmakingArgs 1:E", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerMatchmakingAppendReply(b []byte, _ *playerMatchmakingReply) []byte {
-	return b
-}
-
-func playerMatchmakingParseReply(b []byte, m *playerMatchmakingReply) error {
-	*m = playerMatchmakingReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerMatchmakingReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerAbortRoomAppendArgs(b []byte, _ *playerAbortRoomArgs) []byte {
-	return b
-}
-
-func playerAbortRoomParseArgs(b []byte, m *playerAbortRoomArgs) error {
-	*m = playerAbortRoomArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerAbortRoomArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerAbortRoomAppendReply(b []byte, _ *playerAbortRoomReply) []byte {
-	return b
-}
-
-func playerAbortRoomParseReply(b []byte, m *playerAbortRoomReply) error {
-	*m = playerAbortRoomReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerAbortRoomReply", tag, i)
-		}
-	}
-	return nil
 }
 
 func playerSitAppendArgs(b []byte, m *playerSitArgs) []byte {
@@ -1532,29 +497,6 @@ func playerSitParseArgs(b []byte, m *playerSitArgs) error {
 	return nil
 }
 
-func playerSitAppendReply(b []byte, _ *playerSitReply) []byte {
-	return b
-}
-
-func playerSitParseReply(b []byte, m *playerSitReply) error {
-	*m = playerSitReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSitReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerLootAppendArgs(b []byte, m *playerLootArgs) []byte {
 	if m.Name != "" {
 		b = wire.PutString(b, 0xa, m.Name)
@@ -1578,205 +520,6 @@ func playerLootParseArgs(b []byte, m *playerLootArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerLootArgs 1:Name", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLootAppendReply(b []byte, _ *playerLootReply) []byte {
-	return b
-}
-
-func playerLootParseReply(b []byte, m *playerLootReply) error {
-	*m = playerLootReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLootReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableRoomCommandAppendArgs(b []byte, m *tableRoomCommandArgs) []byte {
-	if m.Pass != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Pass))
-	}
-	if m.Method != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Method))
-	}
-	if len(m.Args) > 0 {
-		b = wire.PutBytes(b, 0x1a, m.Args)
-	}
-	if m.OneWay {
-		b = append(b, 0x20, 1)
-	}
-	return b
-}
-
-func tableRoomCommandParseArgs(b []byte, m *tableRoomCommandArgs) error {
-	*m = tableRoomCommandArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Pass
-			m.Pass = int64(v)
-		case 0x10: // Method
-			m.Method = int32(v)
-			if uint64(m.Method) != v {
-				i = wire.BadRange
-			}
-		case 0x1a: // Args
-			m.Args, i = wire.CloneAt(b, i)
-		case 0x20: // OneWay
-			m.OneWay = v != 0
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("tableRoomCommandArgs 1:Pass 2:Method 3:Args 4:OneWay", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableRoomCommandAppendReply(b []byte, m *tableRoomCommandReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func tableRoomCommandParseReply(b []byte, m *tableRoomCommandReply) error {
-	*m = tableRoomCommandReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("tableRoomCommandReply 1:Reply", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableAbortRoomAppendArgs(b []byte, _ *tableAbortRoomArgs) []byte {
-	return b
-}
-
-func tableAbortRoomParseArgs(b []byte, m *tableAbortRoomArgs) error {
-	*m = tableAbortRoomArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("tableAbortRoomArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableAbortRoomAppendReply(b []byte, _ *tableAbortRoomReply) []byte {
-	return b
-}
-
-func tableAbortRoomParseReply(b []byte, m *tableAbortRoomReply) error {
-	*m = tableAbortRoomReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("tableAbortRoomReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableRoomMessageAppendArgs(b []byte, m *tableRoomMessageArgs) []byte {
-	if len(m.Data) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Data)
-	}
-	return b
-}
-
-func tableRoomMessageParseArgs(b []byte, m *tableRoomMessageArgs) error {
-	*m = tableRoomMessageArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Data
-			m.Data, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("tableRoomMessageArgs 1:Data", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableRoomMessageAppendReply(b []byte, m *tableRoomMessageReply) []byte {
-	if len(m.Reply) > 0 {
-		b = wire.PutBytes(b, 0xa, m.Reply)
-	}
-	return b
-}
-
-func tableRoomMessageParseReply(b []byte, m *tableRoomMessageReply) error {
-	*m = tableRoomMessageReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Reply
-			m.Reply, i = wire.CloneAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("tableRoomMessageReply 1:Reply", tag, i)
 		}
 	}
 	return nil
@@ -1821,292 +564,6 @@ func tableMoveParseArgs(b []byte, m *tableMoveArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("tableMoveArgs 1:From 2:To 3:Amount", tag, i)
-		}
-	}
-	return nil
-}
-
-func tableMoveAppendReply(b []byte, _ *tableMoveReply) []byte {
-	return b
-}
-
-func tableMoveParseReply(b []byte, m *tableMoveReply) error {
-	*m = tableMoveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("tableMoveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateIdentity(b []byte, m *gate.Identity, depth int) []byte {
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 1)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0xa, 0)
-			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Device != "" {
-		b = wire.PutString(b, 0x12, m.Device)
-	}
-	if m.Level != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Level))
-	}
-	if m.Issued != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Issued))
-	}
-	if m.ListEdits {
-		b = append(b, 0x28, 1)
-	}
-	if m.Opened != 0 {
-		b = wire.PutVarint(b, 0x30, uint64(m.Opened))
-	}
-	if m.LastContact != 0 {
-		b = wire.PutVarint(b, 0x38, uint64(m.LastContact))
-	}
-	return b
-}
-
-func troupeParsegateIdentity(b []byte, m *gate.Identity, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-					return wire.InField("gateIdentity.Player", err)
-				}
-			}
-		case 0x12: // Device
-			m.Device, i = wire.StringAt(b, i)
-		case 0x18: // Level
-			m.Level = int32(v)
-			if uint64(m.Level) != v {
-				i = wire.BadRange
-			}
-		case 0x20: // Issued
-			m.Issued = int64(v)
-		case 0x28: // ListEdits
-			m.ListEdits = v != 0
-		case 0x30: // Opened
-			m.Opened = int64(v)
-		case 0x38: // LastContact
-			m.LastContact = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 7)
-		}
-		if i < 0 {
-			return wire.Refused("gateIdentity 1:Player 2:Device 3:Level 4:Issued 5:ListEdits 6:Opened 7:LastContact", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []byte {
-	if m.Change != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Change))
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 2)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x12, 0)
-			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 3)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x1a, 0)
-			b = troupeAppendgateIdentity(b, &m.Identity, depth+1)
-			b = wire.PutClose(b, start)
-		}
-	}
-	if m.Reason != "" {
-		b = wire.PutString(b, 0x22, m.Reason)
-	}
-	return b
-}
-
-func troupeParsegateSessionEvent(b []byte, m *gate.SessionEvent, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Change
-			m.Change = gate.Change(v)
-			if uint64(m.Change) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Session
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Session", err)
-				}
-			}
-		case 0x1a: // Identity
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateIdentity(content, &m.Identity, depth+1); err != nil {
-					return wire.InField("gateSessionEvent.Identity", err)
-				}
-			}
-		case 0x22: // Reason
-			m.Reason, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionEvent 1:Change 2:Session 3:Identity 4:Reason", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendgateSessionRef(b []byte, m *gate.SessionRef, _ int) []byte {
-	if m.Gate != "" {
-		b = wire.PutString(b, 0xa, m.Gate)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x10, m.ID)
-	}
-	return b
-}
-
-func troupeParsegateSessionRef(b []byte, m *gate.SessionRef, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Gate
-			m.Gate, i = wire.StringAt(b, i)
-		case 0x10: // ID
-			m.ID = v
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("gateSessionRef 1:Gate 2:ID", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendmatchmakingEvent(b []byte, m *matchmaking.Event, _ int) []byte {
-	if m.Kind != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Kind))
-	}
-	if m.Ticket != "" {
-		b = wire.PutString(b, 0x12, m.Ticket)
-	}
-	if m.Match != "" {
-		b = wire.PutString(b, 0x1a, m.Match)
-	}
-	if m.Seat != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Seat))
-	}
-	return b
-}
-
-func troupeParsematchmakingEvent(b []byte, m *matchmaking.Event, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Kind
-			m.Kind = int32(v)
-			if uint64(m.Kind) != v {
-				i = wire.BadRange
-			}
-		case 0x12: // Ticket
-			m.Ticket, i = wire.StringAt(b, i)
-		case 0x1a: // Match
-			m.Match, i = wire.StringAt(b, i)
-		case 0x20: // Seat
-			m.Seat = int32(v)
-			if uint64(m.Seat) != v {
-				i = wire.BadRange
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("matchmakingEvent 1:Kind 2:Ticket 3:Match 4:Seat", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendtroupeRef(b []byte, m *troupe.Ref, _ int) []byte {
-	if m.Kind != "" {
-		b = wire.PutString(b, 0xa, m.Kind)
-	}
-	if m.Node != "" {
-		b = wire.PutString(b, 0x12, m.Node)
-	}
-	if m.ID != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.ID))
-	}
-	if m.Name != "" {
-		b = wire.PutString(b, 0x22, m.Name)
-	}
-	return b
-}
-
-func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Kind
-			m.Kind, i = wire.StringAt(b, i)
-		case 0x12: // Node
-			m.Node, i = wire.StringAt(b, i)
-		case 0x18: // ID
-			m.ID = int64(v)
-		case 0x22: // Name
-			m.Name, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 4)
-		}
-		if i < 0 {
-			return wire.Refused("troupeRef 1:Kind 2:Node 3:ID 4:Name", tag, i)
 		}
 	}
 	return nil

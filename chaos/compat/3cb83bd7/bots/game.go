@@ -29,26 +29,26 @@ func NewPlayerClientAt(session *client.Client, route client.Route) PlayerClient 
 //
 // Back ends the computer's moves for a player who has missed two turns.
 func (r PlayerClient) Back(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 3, playerBackAppendArgs, playerBackParseReply, playerBackArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 3, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendBack sends a one-way message to Player.Back without waiting.
 func (r PlayerClient) SendBack() error {
-	return r.session.SendRoute(r.route, 3, playerBackAppendArgs(nil, &playerBackArgs{}))
+	return r.session.SendRoute(r.route, 3, nil)
 }
 
 // Leave calls the handler Player.Leave and waits for its reply.
 //
 // Leave leaves the room. In a running game, the computer takes the seat.
 func (r PlayerClient) Leave(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 4, playerLeaveAppendArgs, playerLeaveParseReply, playerLeaveArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 4, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendLeave sends a one-way message to Player.Leave without waiting.
 func (r PlayerClient) SendLeave() error {
-	return r.session.SendRoute(r.route, 4, playerLeaveAppendArgs(nil, &playerLeaveArgs{}))
+	return r.session.SendRoute(r.route, 4, nil)
 }
 
 // Pick calls the handler Player.Pick and waits for its reply.
@@ -56,7 +56,7 @@ func (r PlayerClient) SendLeave() error {
 // Pick chooses a colour for the move with that number. The number prevents a delayed request, such as one from a
 // phone that has slept, from counting for a later turn.
 func (r PlayerClient) Pick(ctx context.Context, move int32, colour int32) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 6, playerPickAppendArgs, playerPickParseReply, playerPickArgs{Move: move, Colour: colour})
+	_, err := client.Invoke(ctx, r.session, r.route, 6, playerPickAppendArgs, wire.ParseEmpty, playerPickArgs{Move: move, Colour: colour})
 	return err
 }
 
@@ -69,20 +69,20 @@ func (r PlayerClient) SendPick(move int32, colour int32) error {
 //
 // Ranking returns the best players and the player's own place.
 func (r PlayerClient) Ranking(ctx context.Context) (Ranking, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 8, playerRankingAppendArgs, playerRankingParseReply, playerRankingArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 8, wire.AppendEmpty, playerRankingParseReply, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendRanking sends a one-way message to Player.Ranking without waiting.
 func (r PlayerClient) SendRanking() error {
-	return r.session.SendRoute(r.route, 8, playerRankingAppendArgs(nil, &playerRankingArgs{}))
+	return r.session.SendRoute(r.route, 8, nil)
 }
 
 // Rename calls the handler Player.Rename and waits for its reply.
 //
 // Rename gives a player in the ranking another name. Only game masters may call it.
 func (r PlayerClient) Rename(ctx context.Context, player string, name string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 9, playerRenameAppendArgs, playerRenameParseReply, playerRenameArgs{Player: player, Name: name})
+	_, err := client.Invoke(ctx, r.session, r.route, 9, playerRenameAppendArgs, wire.ParseEmpty, playerRenameArgs{Player: player, Name: name})
 	return err
 }
 
@@ -95,7 +95,7 @@ func (r PlayerClient) SendRename(player string, name string) error {
 //
 // Play searches for a game. While the player's game is running, it fails with matchmaking.ErrMatched.
 func (r PlayerClient) Play(ctx context.Context, name string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 2, playerPlayAppendArgs, playerPlayParseReply, playerPlayArgs{Name: name})
+	_, err := client.Invoke(ctx, r.session, r.route, 2, playerPlayAppendArgs, wire.ParseEmpty, playerPlayArgs{Name: name})
 	return err
 }
 
@@ -108,36 +108,18 @@ func (r PlayerClient) SendPlay(name string) error {
 //
 // Cancel ends the search. If a match came first, it fails with matchmaking.ErrMatched, and the page shows that game.
 func (r PlayerClient) Cancel(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 11, playerCancelAppendArgs, playerCancelParseReply, playerCancelArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 11, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendCancel sends a one-way message to Player.Cancel without waiting.
 func (r PlayerClient) SendCancel() error {
-	return r.session.SendRoute(r.route, 11, playerCancelAppendArgs(nil, &playerCancelArgs{}))
-}
-
-type playerBackArgs struct {
-}
-
-type playerBackReply struct {
-}
-
-type playerLeaveArgs struct {
-}
-
-type playerLeaveReply struct {
+	return r.session.SendRoute(r.route, 11, nil)
 }
 
 type playerPickArgs struct {
 	Move   int32 `troupe:"1"`
 	Colour int32 `troupe:"2"`
-}
-
-type playerPickReply struct {
-}
-
-type playerRankingArgs struct {
 }
 
 type playerRankingReply struct {
@@ -149,20 +131,8 @@ type playerRenameArgs struct {
 	Name   string `troupe:"2"`
 }
 
-type playerRenameReply struct {
-}
-
 type playerPlayArgs struct {
 	Name string `troupe:"1"`
-}
-
-type playerPlayReply struct {
-}
-
-type playerCancelArgs struct {
-}
-
-type playerCancelReply struct {
 }
 
 // Ranking is used in messages between clients and the server.
@@ -212,52 +182,6 @@ type RoomDataState struct {
 
 // LiveView returns the number that identifies the view.
 func (*RoomDataState) LiveView() int32 { return 2 }
-func playerBackAppendArgs(b []byte, _ *playerBackArgs) []byte {
-	return b
-}
-
-func playerBackParseReply(b []byte, m *playerBackReply) error {
-	*m = playerBackReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerBackReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeaveAppendArgs(b []byte, _ *playerLeaveArgs) []byte {
-	return b
-}
-
-func playerLeaveParseReply(b []byte, m *playerLeaveReply) error {
-	*m = playerLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerPickAppendArgs(b []byte, m *playerPickArgs) []byte {
 	if m.Move != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Move))
@@ -265,29 +189,6 @@ func playerPickAppendArgs(b []byte, m *playerPickArgs) []byte {
 	if m.Colour != 0 {
 		b = wire.PutVarint(b, 0x10, uint64(m.Colour))
 	}
-	return b
-}
-
-func playerPickParseReply(b []byte, m *playerPickReply) error {
-	*m = playerPickReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPickReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRankingAppendArgs(b []byte, _ *playerRankingArgs) []byte {
 	return b
 }
 
@@ -327,72 +228,11 @@ func playerRenameAppendArgs(b []byte, m *playerRenameArgs) []byte {
 	return b
 }
 
-func playerRenameParseReply(b []byte, m *playerRenameReply) error {
-	*m = playerRenameReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRenameReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerPlayAppendArgs(b []byte, m *playerPlayArgs) []byte {
 	if m.Name != "" {
 		b = wire.PutString(b, 0xa, m.Name)
 	}
 	return b
-}
-
-func playerPlayParseReply(b []byte, m *playerPlayReply) error {
-	*m = playerPlayReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPlayReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCancelAppendArgs(b []byte, _ *playerCancelArgs) []byte {
-	return b
-}
-
-func playerCancelParseReply(b []byte, m *playerCancelReply) error {
-	*m = playerCancelReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerCancelReply", tag, i)
-		}
-	}
-	return nil
 }
 
 func troupeAppendRanking(b []byte, m *Ranking, depth int) []byte {
@@ -471,9 +311,9 @@ func troupeParseStanding(b []byte, m *Standing, depth int) error {
 		i = next
 		switch tag {
 		case 0xa: // Player
-			m.Player, i = wire.StringAt(b, i)
+			m.Player, i = wire.TextAt(b, i)
 		case 0x12: // Name
-			m.Name, i = wire.StringAt(b, i)
+			m.Name, i = wire.TextAt(b, i)
 		case 0x18: // Points
 			m.Points = int64(v)
 		default:

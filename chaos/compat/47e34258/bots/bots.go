@@ -29,7 +29,7 @@ func NewPlayerClientAt(session *client.Client, route client.Route) PlayerClient 
 //
 // Enter puts the player into a realm, with its starting gold.
 func (r PlayerClient) Enter(ctx context.Context, realm int32, gold int64) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 2, playerEnterAppendArgs, playerEnterParseReply, playerEnterArgs{Realm: realm, Gold: gold})
+	_, err := client.Invoke(ctx, r.session, r.route, 2, playerEnterAppendArgs, wire.ParseEmpty, playerEnterArgs{Realm: realm, Gold: gold})
 	return err
 }
 
@@ -42,24 +42,18 @@ func (r PlayerClient) SendEnter(realm int32, gold int64) error {
 //
 // Show returns a copy of the player's state.
 func (r PlayerClient) Show(ctx context.Context) (Summary, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 8, playerShowAppendArgs, playerShowParseReply, playerShowArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 8, wire.AppendEmpty, playerShowParseReply, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendShow sends a one-way message to Player.Show without waiting.
 func (r PlayerClient) SendShow() error {
-	return r.session.SendRoute(r.route, 8, playerShowAppendArgs(nil, &playerShowArgs{}))
+	return r.session.SendRoute(r.route, 8, nil)
 }
 
 type playerEnterArgs struct {
 	Realm int32 `troupe:"1"`
 	Gold  int64 `troupe:"2"`
-}
-
-type playerEnterReply struct {
-}
-
-type playerShowArgs struct {
 }
 
 type playerShowReply struct {
@@ -79,29 +73,6 @@ func playerEnterAppendArgs(b []byte, m *playerEnterArgs) []byte {
 	if m.Gold != 0 {
 		b = wire.PutVarint(b, 0x10, uint64(m.Gold))
 	}
-	return b
-}
-
-func playerEnterParseReply(b []byte, m *playerEnterReply) error {
-	*m = playerEnterReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEnterReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerShowAppendArgs(b []byte, _ *playerShowArgs) []byte {
 	return b
 }
 
@@ -152,7 +123,7 @@ func troupeParseSummary(b []byte, m *Summary, depth int) error {
 		case 0x8: // Gold
 			m.Gold = int64(v)
 		case 0x12: // Mail
-			m.Mail, i = wire.Strings(m.Mail, b, i, tag)
+			m.Mail, i = wire.Texts(m.Mail, b, i, tag)
 		default:
 			i = wire.SkipAt(b, i, tag, 2)
 		}

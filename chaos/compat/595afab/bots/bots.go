@@ -29,7 +29,7 @@ func NewPlayerClientAt(session *client.Client, route client.Route) PlayerClient 
 //
 // Pay transfers gold to another player, and 1 gold to the guild, once for each receipt.
 func (r PlayerClient) Pay(ctx context.Context, receipt int64, to string, gold int64, text string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 4, playerPayAppendArgs, playerPayParseReply, playerPayArgs{Receipt: receipt, To: to, Gold: gold, Text: text})
+	_, err := client.Invoke(ctx, r.session, r.route, 4, playerPayAppendArgs, wire.ParseEmpty, playerPayArgs{Receipt: receipt, To: to, Gold: gold, Text: text})
 	return err
 }
 
@@ -42,26 +42,26 @@ func (r PlayerClient) SendPay(receipt int64, to string, gold int64, text string)
 //
 // Show returns a copy of the account.
 func (r PlayerClient) Show(ctx context.Context) (Summary, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 6, playerShowAppendArgs, playerShowParseReply, playerShowArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 6, wire.AppendEmpty, playerShowParseReply, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendShow sends a one-way message to Player.Show without waiting.
 func (r PlayerClient) SendShow() error {
-	return r.session.SendRoute(r.route, 6, playerShowAppendArgs(nil, &playerShowArgs{}))
+	return r.session.SendRoute(r.route, 6, nil)
 }
 
 // Items calls the handler Player.Items and waits for its reply.
 //
 // Items returns the table Items in the version that this player has.
 func (r PlayerClient) Items(ctx context.Context) (string, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 7, playerItemsAppendArgs, playerItemsParseReply, playerItemsArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 7, wire.AppendEmpty, playerItemsParseReply, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendItems sends a one-way message to Player.Items without waiting.
 func (r PlayerClient) SendItems() error {
-	return r.session.SendRoute(r.route, 7, playerItemsAppendArgs(nil, &playerItemsArgs{}))
+	return r.session.SendRoute(r.route, 7, nil)
 }
 
 type playerPayArgs struct {
@@ -71,17 +71,8 @@ type playerPayArgs struct {
 	Text    string `troupe:"4"`
 }
 
-type playerPayReply struct {
-}
-
-type playerShowArgs struct {
-}
-
 type playerShowReply struct {
 	R0 Summary `troupe:"1"`
-}
-
-type playerItemsArgs struct {
 }
 
 type playerItemsReply struct {
@@ -107,29 +98,6 @@ func playerPayAppendArgs(b []byte, m *playerPayArgs) []byte {
 	if m.Text != "" {
 		b = wire.PutString(b, 0x22, m.Text)
 	}
-	return b
-}
-
-func playerPayParseReply(b []byte, m *playerPayReply) error {
-	*m = playerPayReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPayReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerShowAppendArgs(b []byte, _ *playerShowArgs) []byte {
 	return b
 }
 
@@ -159,10 +127,6 @@ func playerShowParseReply(b []byte, m *playerShowReply) error {
 	return nil
 }
 
-func playerItemsAppendArgs(b []byte, _ *playerItemsArgs) []byte {
-	return b
-}
-
 func playerItemsParseReply(b []byte, m *playerItemsReply) error {
 	*m = playerItemsReply{}
 	if len(b) > wire.MaxBytes {
@@ -173,7 +137,7 @@ func playerItemsParseReply(b []byte, m *playerItemsReply) error {
 		i = next
 		switch tag {
 		case 0xa: // R0
-			m.R0, i = wire.StringAt(b, i)
+			m.R0, i = wire.TextAt(b, i)
 		default:
 			i = wire.SkipAt(b, i, tag, 1)
 		}
@@ -205,7 +169,7 @@ func troupeParseSummary(b []byte, m *Summary, depth int) error {
 		case 0x8: // Gold
 			m.Gold = int64(v)
 		case 0x12: // Mail
-			m.Mail, i = wire.Strings(m.Mail, b, i, tag)
+			m.Mail, i = wire.Texts(m.Mail, b, i, tag)
 		default:
 			i = wire.SkipAt(b, i, tag, 2)
 		}

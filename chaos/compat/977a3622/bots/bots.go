@@ -29,7 +29,7 @@ func NewPlayerClientAt(session *client.Client, route client.Route) PlayerClient 
 //
 // Earn adds gold.
 func (r PlayerClient) Earn(ctx context.Context, gold int64) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 2, playerEarnAppendArgs, playerEarnParseReply, playerEarnArgs{Gold: gold})
+	_, err := client.Invoke(ctx, r.session, r.route, 2, playerEarnAppendArgs, wire.ParseEmpty, playerEarnArgs{Gold: gold})
 	return err
 }
 
@@ -42,23 +42,17 @@ func (r PlayerClient) SendEarn(gold int64) error {
 //
 // Show returns a copy of the player's state.
 func (r PlayerClient) Show(ctx context.Context) (Summary, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 7, playerShowAppendArgs, playerShowParseReply, playerShowArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 7, wire.AppendEmpty, playerShowParseReply, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendShow sends a one-way message to Player.Show without waiting.
 func (r PlayerClient) SendShow() error {
-	return r.session.SendRoute(r.route, 7, playerShowAppendArgs(nil, &playerShowArgs{}))
+	return r.session.SendRoute(r.route, 7, nil)
 }
 
 type playerEarnArgs struct {
 	Gold int64 `troupe:"1"`
-}
-
-type playerEarnReply struct {
-}
-
-type playerShowArgs struct {
 }
 
 type playerShowReply struct {
@@ -75,29 +69,6 @@ func playerEarnAppendArgs(b []byte, m *playerEarnArgs) []byte {
 	if m.Gold != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Gold))
 	}
-	return b
-}
-
-func playerEarnParseReply(b []byte, m *playerEarnReply) error {
-	*m = playerEarnReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerEarnReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerShowAppendArgs(b []byte, _ *playerShowArgs) []byte {
 	return b
 }
 
@@ -148,7 +119,7 @@ func troupeParseSummary(b []byte, m *Summary, depth int) error {
 		case 0x8: // Gold
 			m.Gold = int64(v)
 		case 0x12: // Mail
-			m.Mail, i = wire.Strings(m.Mail, b, i, tag)
+			m.Mail, i = wire.Texts(m.Mail, b, i, tag)
 		default:
 			i = wire.SkipAt(b, i, tag, 2)
 		}

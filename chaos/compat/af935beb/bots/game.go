@@ -26,7 +26,7 @@ func NewArenaClient(session *client.Client) ArenaClient { return ArenaClient{ses
 // Steer sets the direction of the caller's runner. A length of 1 or more is full speed.
 // The server fills in seat, but a client can send any x and y.
 func (r ArenaClient) Steer(ctx context.Context, x float32, y float32) error {
-	_, err := troupeCallCommand(ctx, r.session, "arena", 1, arenaSteerAppendArgs(nil, &arenaSteerArgs{X: x, Y: y}), arenaSteerParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "arena", 1, arenaSteerAppendArgs(nil, &arenaSteerArgs{X: x, Y: y}), wire.ParseEmpty)
 	return err
 }
 
@@ -38,9 +38,6 @@ func (r ArenaClient) SendSteer(x float32, y float32) error {
 type arenaSteerArgs struct {
 	X float32 `troupe:"2"`
 	Y float32 `troupe:"3"`
-}
-
-type arenaSteerReply struct {
 }
 
 // PlayerClient calls actors of kind "player". Its methods return the
@@ -58,99 +55,24 @@ func NewPlayerClientAt(session *client.Client, route client.Route) PlayerClient 
 	return PlayerClient{session: session, route: route}
 }
 
-// Leave calls the handler Player.Leave and waits for its reply.
-//
-// Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
-// Gone, and gets its result. A party's search ends for all its members. The player stays in its party.
-// If a match has just been found, Leave fails with matchmaking.ErrMatched.
-func (r PlayerClient) Leave(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 7, playerLeaveAppendArgs, playerLeaveParseReply, playerLeaveArgs{})
-	return err
-}
-
-// SendLeave sends a one-way message to Player.Leave without waiting.
-func (r PlayerClient) SendLeave() error {
-	return r.session.SendRoute(r.route, 7, playerLeaveAppendArgs(nil, &playerLeaveArgs{}))
-}
-
-// CreateParty calls the handler Player.CreateParty and waits for its reply.
-//
-// CreateParty creates a party with the player as its leader, and returns its invitation code. For a
-// player who is in a party, it returns the code of that party. The code is also in State.Party.
-//
-// CreateParty fails with ErrTooManyAttempts.
-func (r PlayerClient) CreateParty(ctx context.Context) (string, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 10, playerCreatePartyAppendArgs, playerCreatePartyParseReply, playerCreatePartyArgs{})
-	return reply.Code, err
-}
-
-// SendCreateParty sends a one-way message to Player.CreateParty without waiting.
-func (r PlayerClient) SendCreateParty() error {
-	return r.session.SendRoute(r.route, 10, playerCreatePartyAppendArgs(nil, &playerCreatePartyArgs{}))
-}
-
-// JoinParty calls the handler Player.JoinParty and waits for its reply.
-//
-// JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
-// hyphens in the code do not matter.
-//
-// JoinParty fails with ErrNoParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
-func (r PlayerClient) JoinParty(ctx context.Context, code string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 11, playerJoinPartyAppendArgs, playerJoinPartyParseReply, playerJoinPartyArgs{Code: code})
-	return err
-}
-
-// SendJoinParty sends a one-way message to Player.JoinParty without waiting.
-func (r PlayerClient) SendJoinParty(code string) error {
-	return r.session.SendRoute(r.route, 11, playerJoinPartyAppendArgs(nil, &playerJoinPartyArgs{Code: code}))
-}
-
-// LeaveParty calls the handler Player.LeaveParty and waits for its reply.
-//
-// LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
-func (r PlayerClient) LeaveParty(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 12, playerLeavePartyAppendArgs, playerLeavePartyParseReply, playerLeavePartyArgs{})
-	return err
-}
-
-// SendLeaveParty sends a one-way message to Player.LeaveParty without waiting.
-func (r PlayerClient) SendLeaveParty() error {
-	return r.session.SendRoute(r.route, 12, playerLeavePartyAppendArgs(nil, &playerLeavePartyArgs{}))
-}
-
-// RemoveFromParty calls the handler Player.RemoveFromParty and waits for its reply.
-//
-// RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
-//
-// RemoveFromParty fails with ErrNoParty or ErrNotLeader.
-func (r PlayerClient) RemoveFromParty(ctx context.Context, member int32) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 13, playerRemoveFromPartyAppendArgs, playerRemoveFromPartyParseReply, playerRemoveFromPartyArgs{Member: member})
-	return err
-}
-
-// SendRemoveFromParty sends a one-way message to Player.RemoveFromParty without waiting.
-func (r PlayerClient) SendRemoveFromParty(member int32) error {
-	return r.session.SendRoute(r.route, 13, playerRemoveFromPartyAppendArgs(nil, &playerRemoveFromPartyArgs{Member: member}))
-}
-
 // Number calls the handler Player.Number and waits for its reply.
 //
 // Number returns the player's ID.
 func (r PlayerClient) Number(ctx context.Context) (int64, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 17, playerNumberAppendArgs, playerNumberParseReply, playerNumberArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 17, wire.AppendEmpty, playerNumberParseReply, wire.Empty{})
 	return reply.R0, err
 }
 
 // SendNumber sends a one-way message to Player.Number without waiting.
 func (r PlayerClient) SendNumber() error {
-	return r.session.SendRoute(r.route, 17, playerNumberAppendArgs(nil, &playerNumberArgs{}))
+	return r.session.SendRoute(r.route, 17, nil)
 }
 
 // Rename calls the handler Player.Rename and waits for its reply.
 //
 // Rename sets the name that other players see. The directive allows clients to call it.
 func (r PlayerClient) Rename(ctx context.Context, name string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 1, playerRenameAppendArgs, playerRenameParseReply, playerRenameArgs{Name: name})
+	_, err := client.Invoke(ctx, r.session, r.route, 1, playerRenameAppendArgs, wire.ParseEmpty, playerRenameArgs{Name: name})
 	return err
 }
 
@@ -163,33 +85,33 @@ func (r PlayerClient) SendRename(name string) error {
 //
 // PlayRanked searches for a match, together with the player's party.
 func (r PlayerClient) PlayRanked(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 2, playerPlayRankedAppendArgs, playerPlayRankedParseReply, playerPlayRankedArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 2, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendPlayRanked sends a one-way message to Player.PlayRanked without waiting.
 func (r PlayerClient) SendPlayRanked() error {
-	return r.session.SendRoute(r.route, 2, playerPlayRankedAppendArgs(nil, &playerPlayRankedArgs{}))
+	return r.session.SendRoute(r.route, 2, nil)
 }
 
 // PlayPrivate calls the handler Player.PlayPrivate and waits for its reply.
 //
 // PlayPrivate opens an arena for the player's party, or for the player alone.
 func (r PlayerClient) PlayPrivate(ctx context.Context) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 3, playerPlayPrivateAppendArgs, playerPlayPrivateParseReply, playerPlayPrivateArgs{})
+	_, err := client.Invoke(ctx, r.session, r.route, 3, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
 }
 
 // SendPlayPrivate sends a one-way message to Player.PlayPrivate without waiting.
 func (r PlayerClient) SendPlayPrivate() error {
-	return r.session.SendRoute(r.route, 3, playerPlayPrivateAppendArgs(nil, &playerPlayPrivateArgs{}))
+	return r.session.SendRoute(r.route, 3, nil)
 }
 
 // Watch calls the handler Player.Watch and waits for its reply.
 //
 // Watch shows the arena with a key. Anyone with the link to a match may watch it.
 func (r PlayerClient) Watch(ctx context.Context, key string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 4, playerWatchAppendArgs, playerWatchParseReply, playerWatchArgs{Key: key})
+	_, err := client.Invoke(ctx, r.session, r.route, 4, playerWatchAppendArgs, wire.ParseEmpty, playerWatchArgs{Key: key})
 	return err
 }
 
@@ -202,49 +124,89 @@ func (r PlayerClient) SendWatch(key string) error {
 //
 // Top returns the best five players of the week.
 func (r PlayerClient) Top(ctx context.Context) ([]Standing, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 5, playerTopAppendArgs, playerTopParseReply, playerTopArgs{})
+	reply, err := client.Invoke(ctx, r.session, r.route, 5, wire.AppendEmpty, playerTopParseReply, wire.Empty{})
 	return reply.Lines, err
 }
 
 // SendTop sends a one-way message to Player.Top without waiting.
 func (r PlayerClient) SendTop() error {
-	return r.session.SendRoute(r.route, 5, playerTopAppendArgs(nil, &playerTopArgs{}))
+	return r.session.SendRoute(r.route, 5, nil)
 }
 
-type playerLeaveArgs struct {
+// Leave calls the handler Player.Leave and waits for its reply.
+//
+// Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
+// Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
+// If a match has just been found, Leave fails with matchmaking.ErrMatched.
+func (r PlayerClient) Leave(ctx context.Context) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 7, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
+	return err
 }
 
-type playerLeaveReply struct {
+// SendLeave sends a one-way message to Player.Leave without waiting.
+func (r PlayerClient) SendLeave() error {
+	return r.session.SendRoute(r.route, 7, nil)
 }
 
-type playerCreatePartyArgs struct {
+// CreateParty calls the handler Player.CreateParty and waits for its reply.
+//
+// CreateParty creates a party with the player as its leader, and returns its invitation code. For a
+// player who is in a party, it returns the code of that party. The code is also in State.Party.
+//
+// CreateParty fails with ErrTooManyAttempts.
+func (r PlayerClient) CreateParty(ctx context.Context) (string, error) {
+	reply, err := client.Invoke(ctx, r.session, r.route, 10, wire.AppendEmpty, playerCreatePartyParseReply, wire.Empty{})
+	return reply.Code, err
 }
 
-type playerCreatePartyReply struct {
-	Code string `troupe:"1"`
+// SendCreateParty sends a one-way message to Player.CreateParty without waiting.
+func (r PlayerClient) SendCreateParty() error {
+	return r.session.SendRoute(r.route, 10, nil)
 }
 
-type playerJoinPartyArgs struct {
-	Code string `troupe:"1"`
+// JoinParty calls the handler Player.JoinParty and waits for its reply.
+//
+// JoinParty joins the party of an invitation code, and leaves the previous party. Case, spaces and
+// hyphens in the code do not matter.
+//
+// JoinParty fails with ErrNoParty, ErrRemovedFromParty, ErrFull or ErrTooManyAttempts, and with ErrNotFree during a search.
+func (r PlayerClient) JoinParty(ctx context.Context, code string) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 11, playerJoinPartyAppendArgs, wire.ParseEmpty, playerJoinPartyArgs{Code: code})
+	return err
 }
 
-type playerJoinPartyReply struct {
+// SendJoinParty sends a one-way message to Player.JoinParty without waiting.
+func (r PlayerClient) SendJoinParty(code string) error {
+	return r.session.SendRoute(r.route, 11, playerJoinPartyAppendArgs(nil, &playerJoinPartyArgs{Code: code}))
 }
 
-type playerLeavePartyArgs struct {
+// LeaveParty calls the handler Player.LeaveParty and waits for its reply.
+//
+// LeaveParty leaves the player's party, if there is one. It ends the party's search, but not a seat.
+func (r PlayerClient) LeaveParty(ctx context.Context) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 12, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
+	return err
 }
 
-type playerLeavePartyReply struct {
+// SendLeaveParty sends a one-way message to Player.LeaveParty without waiting.
+func (r PlayerClient) SendLeaveParty() error {
+	return r.session.SendRoute(r.route, 12, nil)
 }
 
-type playerRemoveFromPartyArgs struct {
-	Member int32 `troupe:"1"`
+// RemoveFromParty calls the handler Player.RemoveFromParty and waits for its reply.
+//
+// RemoveFromParty removes the member with a PartyMember.ID, for example one who stays absent.
+// That player cannot join this party again.
+//
+// RemoveFromParty fails with ErrNoParty or ErrNotLeader.
+func (r PlayerClient) RemoveFromParty(ctx context.Context, member int32) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 13, playerRemoveFromPartyAppendArgs, wire.ParseEmpty, playerRemoveFromPartyArgs{Member: member})
+	return err
 }
 
-type playerRemoveFromPartyReply struct {
-}
-
-type playerNumberArgs struct {
+// SendRemoveFromParty sends a one-way message to Player.RemoveFromParty without waiting.
+func (r PlayerClient) SendRemoveFromParty(member int32) error {
+	return r.session.SendRoute(r.route, 13, playerRemoveFromPartyAppendArgs(nil, &playerRemoveFromPartyArgs{Member: member}))
 }
 
 type playerNumberReply struct {
@@ -255,33 +217,24 @@ type playerRenameArgs struct {
 	Name string `troupe:"1"`
 }
 
-type playerRenameReply struct {
-}
-
-type playerPlayRankedArgs struct {
-}
-
-type playerPlayRankedReply struct {
-}
-
-type playerPlayPrivateArgs struct {
-}
-
-type playerPlayPrivateReply struct {
-}
-
 type playerWatchArgs struct {
 	Key string `troupe:"1"`
 }
 
-type playerWatchReply struct {
-}
-
-type playerTopArgs struct {
-}
-
 type playerTopReply struct {
 	Lines []Standing `troupe:"1"`
+}
+
+type playerCreatePartyReply struct {
+	Code string `troupe:"1"`
+}
+
+type playerJoinPartyArgs struct {
+	Code string `troupe:"1"`
+}
+
+type playerRemoveFromPartyArgs struct {
+	Member int32 `troupe:"1"`
 }
 
 // PuzzleClient sends commands to the player's current room, which must be of kind "puzzle".
@@ -297,7 +250,7 @@ func NewPuzzleClient(session *client.Client) PuzzleClient { return PuzzleClient{
 //
 // Place makes a move.
 func (r PuzzleClient) Place(ctx context.Context, piece int64) error {
-	_, err := troupeCallCommand(ctx, r.session, "puzzle", 4, puzzlePlaceAppendArgs(nil, &puzzlePlaceArgs{Piece: piece}), puzzlePlaceParseReply)
+	_, err := troupeCallCommand(ctx, r.session, "puzzle", 4, puzzlePlaceAppendArgs(nil, &puzzlePlaceArgs{Piece: piece}), wire.ParseEmpty)
 	return err
 }
 
@@ -308,9 +261,6 @@ func (r PuzzleClient) SendPlace(piece int64) error {
 
 type puzzlePlaceArgs struct {
 	Piece int64 `troupe:"2"`
-}
-
-type puzzlePlaceReply struct {
 }
 
 // Standing is used in messages between clients and the server.
@@ -325,12 +275,15 @@ type ArenaDataState struct {
 		Members []struct {
 			Name   string `troupe:"1"`
 			Status int32  `troupe:"2"`
+			Stake  int64  `troupe:"3"`
 		} `troupe:"1" live:"all"`
 		Mode     string    `troupe:"2" live:"all"`
 		Over     bool      `troupe:"3" live:"all"`
 		Aborted  bool      `troupe:"4" live:"all"`
 		Deadline time.Time `troupe:"5" live:"all"`
 		Key      string    `troupe:"6" live:"all"`
+		Access   int32     `troupe:"7" live:"all"`
+		Pot      int64     `troupe:"8" live:"all"`
 	} `troupe:"1" live:"all"`
 	Scores []int32 `troupe:"2" live:"all"`
 	Coins  [8]struct {
@@ -363,6 +316,9 @@ type PlayerDataState struct {
 				Busy    bool   `troupe:"5"`
 			} `troupe:"2" live:"all"`
 		} `troupe:"7" live:"all"`
+		Code   string `troupe:"8" live:"all"`
+		Paused bool   `troupe:"9" live:"all"`
+		Owed   int64  `troupe:"10" live:"all"`
 	} `troupe:"1" live:"all"`
 	Name      string `troupe:"2" live:"all"`
 	Gold      int64  `troupe:"3" live:"all"`
@@ -383,12 +339,15 @@ type PuzzleDataState struct {
 		Members []struct {
 			Name   string `troupe:"1"`
 			Status int32  `troupe:"2"`
+			Stake  int64  `troupe:"3"`
 		} `troupe:"1" live:"all"`
 		Mode     string    `troupe:"2" live:"all"`
 		Over     bool      `troupe:"3" live:"all"`
 		Aborted  bool      `troupe:"4" live:"all"`
 		Deadline time.Time `troupe:"5" live:"all"`
 		Key      string    `troupe:"6" live:"all"`
+		Access   int32     `troupe:"7" live:"all"`
+		Pot      int64     `troupe:"8" live:"all"`
 	} `troupe:"1" live:"all"`
 	Pieces []int64 `troupe:"2" live:"all"`
 }
@@ -405,9 +364,19 @@ type RunnerState struct {
 // LiveView returns the number that identifies the view.
 func (*RunnerState) LiveView() int32 { return 3 }
 
+// The values of the server's type Access.
+const (
+	Locked = 0
+	ByCode = 1
+	ByKey  = 2
+	Public = 3
+)
+
 // The values of the server's type Seat.
 const (
 	Spectator = -1
+	Pot       = -2
+	House     = -3
 )
 
 // The values of the server's type Status.
@@ -424,152 +393,6 @@ func arenaSteerAppendArgs(b []byte, m *arenaSteerArgs) []byte {
 	if v := math.Float32bits(m.Y); v != 0 {
 		b = wire.PutFixed32(b, 0x1d, v)
 	}
-	return b
-}
-
-func arenaSteerParseReply(b []byte, m *arenaSteerReply) error {
-	*m = arenaSteerReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("arenaSteerReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeaveAppendArgs(b []byte, _ *playerLeaveArgs) []byte {
-	return b
-}
-
-func playerLeaveParseReply(b []byte, m *playerLeaveReply) error {
-	*m = playerLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeaveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCreatePartyAppendArgs(b []byte, _ *playerCreatePartyArgs) []byte {
-	return b
-}
-
-func playerCreatePartyParseReply(b []byte, m *playerCreatePartyReply) error {
-	*m = playerCreatePartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Code
-			m.Code, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerCreatePartyReply 1:Code", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerJoinPartyAppendArgs(b []byte, m *playerJoinPartyArgs) []byte {
-	if m.Code != "" {
-		b = wire.PutString(b, 0xa, m.Code)
-	}
-	return b
-}
-
-func playerJoinPartyParseReply(b []byte, m *playerJoinPartyReply) error {
-	*m = playerJoinPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerJoinPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerLeavePartyAppendArgs(b []byte, _ *playerLeavePartyArgs) []byte {
-	return b
-}
-
-func playerLeavePartyParseReply(b []byte, m *playerLeavePartyReply) error {
-	*m = playerLeavePartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerLeavePartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRemoveFromPartyAppendArgs(b []byte, m *playerRemoveFromPartyArgs) []byte {
-	if m.Member != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Member))
-	}
-	return b
-}
-
-func playerRemoveFromPartyParseReply(b []byte, m *playerRemoveFromPartyReply) error {
-	*m = playerRemoveFromPartyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRemoveFromPartyReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerNumberAppendArgs(b []byte, _ *playerNumberArgs) []byte {
 	return b
 }
 
@@ -601,98 +424,10 @@ func playerRenameAppendArgs(b []byte, m *playerRenameArgs) []byte {
 	return b
 }
 
-func playerRenameParseReply(b []byte, m *playerRenameReply) error {
-	*m = playerRenameReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRenameReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerPlayRankedAppendArgs(b []byte, _ *playerPlayRankedArgs) []byte {
-	return b
-}
-
-func playerPlayRankedParseReply(b []byte, m *playerPlayRankedReply) error {
-	*m = playerPlayRankedReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPlayRankedReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerPlayPrivateAppendArgs(b []byte, _ *playerPlayPrivateArgs) []byte {
-	return b
-}
-
-func playerPlayPrivateParseReply(b []byte, m *playerPlayPrivateReply) error {
-	*m = playerPlayPrivateReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPlayPrivateReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerWatchAppendArgs(b []byte, m *playerWatchArgs) []byte {
 	if m.Key != "" {
 		b = wire.PutString(b, 0xa, m.Key)
 	}
-	return b
-}
-
-func playerWatchParseReply(b []byte, m *playerWatchReply) error {
-	*m = playerWatchReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerWatchReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerTopAppendArgs(b []byte, _ *playerTopArgs) []byte {
 	return b
 }
 
@@ -727,15 +462,8 @@ func playerTopParseReply(b []byte, m *playerTopReply) error {
 	return nil
 }
 
-func puzzlePlaceAppendArgs(b []byte, m *puzzlePlaceArgs) []byte {
-	if m.Piece != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Piece))
-	}
-	return b
-}
-
-func puzzlePlaceParseReply(b []byte, m *puzzlePlaceReply) error {
-	*m = puzzlePlaceReply{}
+func playerCreatePartyParseReply(b []byte, m *playerCreatePartyReply) error {
+	*m = playerCreatePartyReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -743,14 +471,37 @@ func puzzlePlaceParseReply(b []byte, m *puzzlePlaceReply) error {
 		tag, _, next := wire.Next(b, i)
 		i = next
 		switch tag {
+		case 0xa: // Code
+			m.Code, i = wire.TextAt(b, i)
 		default:
-			i = wire.SkipAt(b, i, tag, 0)
+			i = wire.SkipAt(b, i, tag, 1)
 		}
 		if i < 0 {
-			return wire.Refused("puzzlePlaceReply", tag, i)
+			return wire.Refused("playerCreatePartyReply 1:Code", tag, i)
 		}
 	}
 	return nil
+}
+
+func playerJoinPartyAppendArgs(b []byte, m *playerJoinPartyArgs) []byte {
+	if m.Code != "" {
+		b = wire.PutString(b, 0xa, m.Code)
+	}
+	return b
+}
+
+func playerRemoveFromPartyAppendArgs(b []byte, m *playerRemoveFromPartyArgs) []byte {
+	if m.Member != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Member))
+	}
+	return b
+}
+
+func puzzlePlaceAppendArgs(b []byte, m *puzzlePlaceArgs) []byte {
+	if m.Piece != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Piece))
+	}
+	return b
 }
 
 // troupeCallCommand calls a command through the player's own actor.
@@ -830,7 +581,7 @@ func troupeParseStanding(b []byte, m *Standing, depth int) error {
 		i = next
 		switch tag {
 		case 0xa: // Name
-			m.Name, i = wire.StringAt(b, i)
+			m.Name, i = wire.TextAt(b, i)
 		case 0x10: // Coins
 			m.Coins = int64(v)
 		default:
