@@ -43,7 +43,11 @@ const systemUser = "system"
 
 // Check implements server.Authentication.
 func (d *authenticator) Check(c server.ClientAuthentication) bool {
-	if c.RemoteAddress().Network() == "pipe" { // this process
+	address := c.RemoteAddress()
+	if address == nil { // the connection has closed
+		return false
+	}
+	if address.Network() == "pipe" { // this process
 		if c.GetOpts().Username == systemUser {
 			c.RegisterUser(&server.User{Username: systemUser, Account: d.server.SystemAccount()})
 		}
