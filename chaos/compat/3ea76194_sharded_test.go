@@ -31,7 +31,7 @@ type shardedDump struct {
 	Rows  []bson.Raw
 }
 
-// TestStored3ea76194Sharded restores a world on two shards, and continues it. It belongs to `make databases`.
+// TestStored3ea76194Sharded restores a world on two shards, and continues it. It belongs to `.ci/databases mongodb`.
 func TestStored3ea76194Sharded(t *testing.T) {
 	cluster := mongotest.StartSharded(t, mongotest.Config{Shards: 2})
 	client := cluster.Client(cluster.Addr)

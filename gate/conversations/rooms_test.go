@@ -167,7 +167,7 @@ func TestDuelInTypeScript(t *testing.T) {
 	t.Parallel()
 	modules, err := filepath.Abs(cmp.Or(os.Getenv("TROUPE_NODE_MODULES"), "../../examples/mmo/web/node_modules"))
 	require.NoError(t, err)
-	if typescript(t) == "" || !has(t, "node", filepath.Join(modules, "@bufbuild"), "make node-modules") {
+	if typescript(t) == "" || !has(t, "node", filepath.Join(modules, "@bufbuild"), "run .ci/setup") {
 		t.Skip("needs git, node and the npm packages")
 	}
 	current, err := filepath.Abs("../../clients/ts")
