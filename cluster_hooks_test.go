@@ -361,8 +361,8 @@ func TestClusterUpgradeWithAFullStop(t *testing.T) {
 		restartAll(released)
 		requireActive(t, c, 2)
 		c.Stop(2)
-		for _, name := range []string{"n2", "newcomer"} {
-			err := b.start(c, 2, name, current)
+		for i, name := range map[int]string{2: "n2", 3: "newcomer"} { // a voter, and a node that joins
+			err := b.start(c, i, name, current)
 			require.ErrorIs(t, err, troupe.ErrVersion)
 			require.ErrorContains(t, err, "stop all nodes and upgrade them together")
 		}
