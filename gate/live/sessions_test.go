@@ -127,9 +127,9 @@ func TestLateSources(t *testing.T) {
 	})
 }
 
-// TestCrashBetweenLookAndSave: what a client has seen of an actor that panics before it is
-// saved is taken back to what was saved.
-func TestCrashBetweenLookAndSave(t *testing.T) {
+// TestPanicBetweenLookAndSave: a client keeps the earlier turns of an actor that panics before
+// it is saved, and loses what it has seen of the failed turn.
+func TestPanicBetweenLookAndSave(t *testing.T) {
 	run(t, func(t *testing.T, w *world) {
 		e := w.eye(7)
 		var err error
@@ -142,11 +142,15 @@ func TestCrashBetweenLookAndSave(t *testing.T) {
 		w.player(7, func(p *player) { p.doc.Data.Gold, p.doc.Data.Bag = 9, map[int32]int32{1: 1} })
 		synctest.Wait()
 		require.EqualValues(t, 9, e.my().Gold)
-		require.Error(t, w.node.Call(t.Context(), troupe.ID("player", 7), "Edit", nil, func(*player) { panic("lost") }))
+		require.Error(t, w.node.Call(t.Context(), troupe.ID("player", 7), "Edit", nil, func(p *player) {
+			p.doc.Data.Gold, p.doc.Data.Bag[2] = 100, 2
+			p.view.Now()
+			panic("lost")
+		}))
 		w.player(7, func(*player) {})
 		settle()
-		require.EqualValues(t, 5, e.my().Gold)
-		require.Empty(t, e.my().Bag)
+		require.EqualValues(t, 9, e.my().Gold)
+		require.Equal(t, map[int32]int32{1: 1}, e.my().Bag)
 		require.NoError(t, e.Close())
 	})
 }
