@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package cards_test
+package room_test
 
 import (
 	"context"
@@ -10,6 +10,7 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -56,7 +57,7 @@ func removeFighter(r *cards.Ring, id int64) {
 func (z *zone) script() cards.Script {
 	z.camera.Store(&[2]float32{5, 5})
 	command := func(_ context.Context, r *cards.Ring, _ int32) error { return (*z.change.Load())(r) }
-	return cards.Script{Command: command, Rules: func(r *cards.Ring) rules {
+	return cards.Script{Command: command, Rules: func(r *cards.Ring) gameRules {
 		r.Area = room.Area[cards.Fighter]{
 			Grid:   live.Grid{Size: mapSize, Cell: cellSize},
 			Values: func(yield func(*cards.Fighter) bool) { slices.Values(r.Doc.Data.Fighters)(yield) },
@@ -74,18 +75,18 @@ func (z *zone) script() cards.Script {
 				z.tick(r)
 			}
 		}
-		return rules{Join: join, Tick: tick, Spaces: []room.Space{&r.Area}, MaxPause: time.Minute}
+		return gameRules{Join: join, Tick: tick, Spaces: []room.Space{&r.Area}, MaxPause: time.Minute}
 	}}
 }
 
 // run sends change as a command, and waits for the next tick.
-func (z *zone) run(w *world, command func(context.Context, int32) error, change func(r *cards.Ring) error) error {
+func (z *zone) run(w *ringWorld, command func(context.Context, int32) error, change func(r *cards.Ring) error) error {
 	z.change.Store(&change)
-	defer wait(200 * time.Millisecond)
+	defer synctest.Sleep(200 * time.Millisecond)
 	return command(w.t.Context(), 0)
 }
 
-func (z *zone) do(w *world, b *bot, change func(r *cards.Ring)) {
+func (z *zone) do(w *ringWorld, b *ringBot, change func(r *cards.Ring)) {
 	w.t.Helper()
 	require.NoError(w.t, z.run(w, b.Punch, func(r *cards.Ring) error {
 		change(r)
@@ -94,7 +95,7 @@ func (z *zone) do(w *world, b *bot, change func(r *cards.Ring)) {
 }
 
 // sees returns the positions of the fighters that the client has.
-func (b *bot) sees() map[int64][2]float32 {
+func (b *ringBot) sees() map[int64][2]float32 {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	seen := map[int64][2]float32{}
@@ -105,7 +106,7 @@ func (b *bot) sees() map[int64][2]float32 {
 }
 
 // recordEvents returns a function that returns the nearby events since its last call.
-func (b *bot) recordEvents() (take func() []string) {
+func (b *ringBot) recordEvents() (take func() []string) {
 	var events []string
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -149,7 +150,7 @@ func changeAtRandom(r *cards.Ring, random *rand.Rand) {
 		case random.IntN(5) == 0:
 			removeFighter(r, id)
 		case random.IntN(3) == 0:
-			f.Hidden, f.SeenBy = random.IntN(2) == 0, []troupe.Ref{troupe.ID("player", random.Int64N(5))}
+			f.Hidden, f.SeenBy = random.IntN(2) == 0, []troupe.Ref{playerRef(random.Int64N(5))}
 		default:
 			f.Pos = [2]float32{x, y}
 		}
@@ -165,10 +166,10 @@ func TestAreaShowsWhatIsNear(t *testing.T) {
 				testlevel.Landing(t, "a simulation")
 			}
 			var z zone
-			inWorld(t, 3, z.script(), func(t *testing.T, w *world) {
+			inRing(t, 3, z.script(), func(t *testing.T, w *ringWorld) {
 				random := rand.New(rand.NewPCG(seed, 0))
-				players := []*bot{w.connect(1), w.connect(2), w.connect(3)}
-				w.open("first", players...)
+				players := []*ringBot{w.connect(1), w.connect(2), w.connect(3)}
+				w.openRing(1, 2, 3)
 				spectator := w.connect(spectatorID)
 				require.NoError(t, spectator.Look(t.Context(), "ring", "first"))
 				for step := range 90 {
@@ -186,7 +187,7 @@ func TestAreaShowsWhatIsNear(t *testing.T) {
 						node := step / 30
 						[]func(int){w.Stop, w.Crash}[(int(seed)+node)%2](node)
 						w.Restart(node)
-						wait(15 * time.Second)
+						synctest.Sleep(15 * time.Second)
 					}
 					var fighters []cards.Fighter
 					z.do(w, players[0], func(r *cards.Ring) {
@@ -194,13 +195,13 @@ func TestAreaShowsWhatIsNear(t *testing.T) {
 							fighters = append(fighters, *f)
 						}
 					})
-					require.Equal(t, expectedSight(fighters, spectator.ref, *z.camera.Load()), spectator.sees(), "step %d", step)
+					require.Equal(t, expectedSight(fighters, playerRef(spectatorID), *z.camera.Load()), spectator.sees(), "step %d", step)
 					for _, b := range players {
 						want := map[int64][2]float32{}
-						if i := slices.IndexFunc(fighters, func(f cards.Fighter) bool { return f.ID == b.ref.ID }); i >= 0 {
-							want = expectedSight(fighters, b.ref, fighters[i].Pos)
+						if i := slices.IndexFunc(fighters, func(f cards.Fighter) bool { return f.ID == b.id }); i >= 0 {
+							want = expectedSight(fighters, playerRef(b.id), fighters[i].Pos)
 						}
-						require.Equal(t, want, b.sees(), "step %d, %v", step, b.ref)
+						require.Equal(t, want, b.sees(), "step %d, %v", step, playerRef(b.id))
 					}
 				}
 			})
@@ -210,7 +211,7 @@ func TestAreaShowsWhatIsNear(t *testing.T) {
 
 func TestAreaEventsReachNearbyClients(t *testing.T) {
 	var z zone
-	inWorld(t, 1, z.script(), func(t *testing.T, w *world) {
+	inRing(t, 1, z.script(), func(t *testing.T, w *ringWorld) {
 		ann, bob := w.pair()
 		annEvents, bobEvents := ann.recordEvents(), bob.recordEvents()
 		z.do(w, ann, func(r *cards.Ring) {
@@ -270,7 +271,7 @@ func TestAreaRangeQueries(t *testing.T) {
 		query(r)
 		query(r)
 	}}
-	inWorld(t, 1, z.script(), func(t *testing.T, w *world) {
+	inRing(t, 1, z.script(), func(t *testing.T, w *ringWorld) {
 		ann, _ := w.pair()
 		for id := range int64(50) {
 			z.do(w, ann, func(r *cards.Ring) {
@@ -295,7 +296,7 @@ func TestRoomWithPanickingAreaPausesAndEnds(t *testing.T) {
 	var z zone
 	script, isBroken := z.script(), atomic.Bool{}
 	working := script.Rules
-	script.Rules = func(r *cards.Ring) rules {
+	script.Rules = func(r *cards.Ring) gameRules {
 		rules := working(r)
 		r.Area.Hidden = func(*cards.Fighter) ([]troupe.Ref, bool) {
 			if isBroken.Load() {
@@ -305,25 +306,25 @@ func TestRoomWithPanickingAreaPausesAndEnds(t *testing.T) {
 		}
 		return rules
 	}
-	inWorld(t, 1, script, func(t *testing.T, w *world) {
+	inRing(t, 1, script, func(t *testing.T, w *ringWorld) {
 		ann, _ := w.pair()
 		isBroken.Store(true)
-		wait(30 * time.Second)
+		synctest.Sleep(30 * time.Second)
 		require.ErrorContains(t, ann.Punch(t.Context(), 0), room.ErrPaused.Text)
-		wait(2 * time.Minute)
+		synctest.Sleep(2 * time.Minute)
 		require.ErrorContains(t, ann.Punch(t.Context(), 0), room.ErrNoSeat.Text)
 	})
 }
 
 func TestClampedPositionIsLoggedWithItsField(t *testing.T) {
 	var z zone
-	inWorld(t, 1, z.script(), func(t *testing.T, w *world) {
+	inRing(t, 1, z.script(), func(t *testing.T, w *ringWorld) {
 		ann, _ := w.pair()
 		z.do(w, ann, func(r *cards.Ring) { fighter(r, 1).Pos = [2]float32{2047, 0} })
-		wait(2 * time.Second)
+		synctest.Sleep(2 * time.Second)
 		require.Zero(t, w.timesLogged("out of range"))
 		z.do(w, ann, func(r *cards.Ring) { fighter(r, 1).Pos = [2]float32{3000, -200} })
-		wait(time.Minute)
+		synctest.Sleep(time.Minute)
 		require.InDelta(t, 5, w.timesLogged(`field=Pos value="[3000 -200]" min=0 max=2047.96875`), 1)
 	})
 }
@@ -336,7 +337,7 @@ func TestLastUpdateOfHiddenValueStaysSecret(t *testing.T) {
 			var z zone
 			script := z.script()
 			working := script.Rules
-			script.Rules = func(r *cards.Ring) rules {
+			script.Rules = func(r *cards.Ring) gameRules {
 				rules := working(r)
 				rules.Every = time.Second
 				if end == "removal with a panic in Hidden" {
@@ -344,9 +345,9 @@ func TestLastUpdateOfHiddenValueStaysSecret(t *testing.T) {
 				}
 				return rules
 			}
-			inWorld(t, 3, script, func(t *testing.T, w *world) {
+			inRing(t, 3, script, func(t *testing.T, w *ringWorld) {
 				ann, bob := w.pair()
-				wait(2 * time.Second)
+				synctest.Sleep(2 * time.Second)
 				require.Contains(t, bob.sees(), int64(1))
 				var hasLeaked atomic.Bool
 				check := func(f *live.Seen[bots.FighterState]) { hasLeaked.CompareAndSwap(false, f.State.Count == secret) }
@@ -369,7 +370,7 @@ func TestLastUpdateOfHiddenValueStaysSecret(t *testing.T) {
 					}
 					require.NoError(t, host.Inspect().Move(t.Context(), troupe.Name("ring", "first"), other))
 				}
-				wait(5 * time.Second)
+				synctest.Sleep(5 * time.Second)
 				require.False(t, hasLeaked.Load())
 				require.Equal(t, map[int64][2]float32{2: {5, 5}}, bob.sees())
 				require.Zero(t, w.timesLogged("panic in handler"))
@@ -380,7 +381,7 @@ func TestLastUpdateOfHiddenValueStaysSecret(t *testing.T) {
 
 func TestOversizedAreaEventIsLoggedAndSparesOthers(t *testing.T) {
 	var z zone
-	inWorld(t, 1, z.script(), func(t *testing.T, w *world) {
+	inRing(t, 1, z.script(), func(t *testing.T, w *ringWorld) {
 		ann, _ := w.pair()
 		events := ann.recordEvents()
 		z.do(w, ann, func(r *cards.Ring) {
@@ -397,7 +398,7 @@ func TestCenterOutsideOfValuesIsLogged(t *testing.T) {
 	var z zone
 	script, returnsCopy := z.script(), atomic.Bool{}
 	working := script.Rules
-	script.Rules = func(r *cards.Ring) rules {
+	script.Rules = func(r *cards.Ring) gameRules {
 		rules, center := working(r), r.Area.Center
 		r.Area.Center = func(seat room.Seat) *cards.Fighter {
 			if returnsCopy.Load() {
@@ -407,12 +408,12 @@ func TestCenterOutsideOfValuesIsLogged(t *testing.T) {
 		}
 		return rules
 	}
-	inWorld(t, 1, script, func(t *testing.T, w *world) {
+	inRing(t, 1, script, func(t *testing.T, w *ringWorld) {
 		ann, _ := w.pair()
 		z.do(w, ann, func(r *cards.Ring) { removeFighter(r, 1) })
 		require.Zero(t, w.timesLogged(warning), "Center may return nil")
 		returnsCopy.Store(true)
-		wait(time.Second)
+		synctest.Sleep(time.Second)
 		require.Equal(t, 1, w.timesLogged(warning))
 	})
 }
@@ -421,13 +422,13 @@ func TestAreaThatIsListedTwiceIsRefused(t *testing.T) {
 	var z zone
 	script := z.script()
 	working := script.Rules
-	script.Rules = func(r *cards.Ring) rules {
+	script.Rules = func(r *cards.Ring) gameRules {
 		rules := working(r)
 		rules.Spaces = append(rules.Spaces, &r.Area)
 		return rules
 	}
-	inWorld(t, 1, script, func(t *testing.T, w *world) {
-		err := room.Open(t.Context(), w.Node(0), troupe.Name("ring", "first"), "", w.connect(1).ref)
+	inRing(t, 1, script, func(t *testing.T, w *ringWorld) {
+		err := w.open("ring", "first", "", w.connect(1).id)
 		require.ErrorContains(t, err, "lists a space twice")
 	})
 }
