@@ -82,6 +82,11 @@ func guildBank() []string {
 	return []string{"./internal/tests/txtest", "-run", "TestGuildBank", "-failfast", "-timeout", "120s", "-seeds", "10"}
 }
 
+// restores is the model of the queue's backups and restores.
+func restores() []string {
+	return []string{"./mq", "-run", "TestModelOfRestores", "-failfast", "-timeout", "200s"}
+}
+
 // listed are 17 rules without which an invariant of docs/contributing/reliability.md breaks.
 var listed = []mutant{
 	{name: "no-fence-on-load", layer: "L2", edits: []edit{
@@ -296,6 +301,42 @@ var extra = []mutant{
 	{name: "tx-outbox-not-restored", layer: "L2", edits: []edit{
 		{"orm/transaction.go", "\t\tm.box = p.outbox\n", ""},
 	}, check: bank(), anyFailure: true},
+	{name: "queue-frees-wrong-class", layer: "L0", edits: []edit{
+		{"transport/queue.go", "q.charge(msg.class, -len(msg.b), -1)", "q.charge(sendqueue.OneWay, -len(msg.b), -1)"},
+	}, check: []string{"./transport", "-run", "TestQueueModel", "-rapid.nofailfile"}, anyFailure: true},
+	{name: "queue-wakes-first-cells-only", layer: "L0", edits: []edit{
+		{"cluster_sendqueue.go", "return cells, true", "return cells, false"},
+	}, check: []string{".", "-run", "TestEveryCellThatNeedsSpaceIsTaken"}, anyFailure: true},
+	{name: "fence-caches-old-epoch", layer: "L0", edits: []edit{
+		{"cluster_fence.go", "s.seen[sender], s.lastEpoch = epoch, epoch", "s.seen[sender] = epoch"},
+	}, check: []string{".", "-run", "TestFenceKnowsWhoSpokeHere"}, anyFailure: true},
+	{name: "fence-trusts-ended-session", layer: "L0", edits: []edit{
+		{"cluster_fence.go", "session < msg.FromEpoch && cl.alive(session)", "session < msg.FromEpoch"},
+	}, check: []string{".", "-run", "TestFenceRefusesOldEpochOfEndedSession"}, anyFailure: true},
+	{name: "restore-ignores-partition", layer: "L2", edits: []edit{
+		{"mq/backup_restore.go", "return !box.InPartition.Less(l.At)", "return !box.In.Less(l.At)"},
+	}, check: restores(), anyFailure: true},
+	{name: "restore-skips-next-event", layer: "L0", edits: []edit{
+		{"mq/backup_restore.go", "case id.seq >= c.Next:", "case id.seq > c.Next:"},
+	}, check: []string{"./mq", "-run", "TestEmptyDiskKeepsEvents"}, anyFailure: true},
+	{name: "restore-skips-last-unread", layer: "L2", edits: []edit{
+		{"mq/unread.go", "\t}\n\treturn compareBatch()\n}", "\t}\n\treturn nil\n}"},
+	}, check: restores(), anyFailure: true},
+	{name: "area-ignores-new-viewers", layer: "L0", edits: []edit{
+		{"gate/room/area.go", "if !v.hidden || !slices.Equal(seenBy, v.seenBy) {", "if !v.hidden {"},
+	}, check: []string{"./gate/room", "-run", "TestAreaShowsWhatIsNear"}, anyFailure: true},
+	{name: "area-near-omits-rows", layer: "L0", edits: []edit{
+		{"gate/room/area_near.go", "row <= index.axis(y+radius)", "row <= index.axis(y)"},
+	}, check: []string{"./gate/room", "-run", "TestAreaRangeQueries"}, anyFailure: true},
+	{name: "save-replaced-as-complete", layer: "L0", edits: []edit{
+		{"orm/savelater.go", " && !j.replaced.Load()", ""},
+	}, check: []string{"./orm", "-run", "TestReplacedStartSaveIsNotReportedAsSaved"}, anyFailure: true},
+	{name: "save-split-skips-job", layer: "L0", edits: []edit{
+		{"orm/commit.go", "db.commit(jobs[half:])", "db.commit(jobs[half+1:])"},
+	}, check: []string{"./orm", "-run", "TestRefusedBatchSavesAllOtherOwners"}, anyFailure: true},
+	{name: "save-refused-drops-fence", layer: "L0", edits: []edit{
+		{"orm/bolt/save.go", "range groups {\n\t\tif out[i] != orm.Saved {", "range groups {\n\t\tif out[i] != orm.Saved && false {"},
+	}, check: []string{"./orm/bolt", "-run", "TestConformance/Reorder"}, anyFailure: true},
 }
 
 // granting answers claims from the leader's own copy before they are committed,
