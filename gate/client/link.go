@@ -36,7 +36,7 @@ func (c *Client) laneStatusLocked() lane.Status {
 }
 
 // ServerNow returns the gate's time, accurate to half a round trip. It reports false during the
-// first round trip after the login, and with a gate that does not send its time.
+// first round trip after the login.
 func (c *Client) ServerNow() (time.Time, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -62,20 +62,18 @@ func (c *Client) pong(p frame.Pong) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.acceptedLocked(p.LastRequest)
-	c.contact = cmp.Or(p.Millis, c.contact)
+	c.contact = p.Millis
 	now := c.now()
 	if p.Stamp == 0 || p.Stamp-1 > uint64(now.Milliseconds()) {
 		return // an unsolicited pong only shows that the gate is alive
 	}
 	c.roundTrip = now - time.Duration(p.Stamp-1)*time.Millisecond
 	c.recent = keep(c.recent, c.roundTrip)
-	if p.Millis != 0 {
-		r := reading{c.roundTrip, time.UnixMilli(int64(p.Millis)).Add(c.roundTrip/2 - now)}
-		// Readings that contradict this one are from before the machine slept, or from another gate.
-		c.readings = keep(slices.DeleteFunc(c.readings, func(old reading) bool {
-			return old.zero.Sub(r.zero).Abs() > (old.roundTrip+r.roundTrip)/2+2*time.Millisecond
-		}), r)
-	}
+	r := reading{c.roundTrip, time.UnixMilli(int64(p.Millis)).Add(c.roundTrip/2 - now)}
+	// Readings that contradict this one are from before the machine slept, or from another gate.
+	c.readings = keep(slices.DeleteFunc(c.readings, func(old reading) bool {
+		return old.zero.Sub(r.zero).Abs() > (old.roundTrip+r.roundTrip)/2+2*time.Millisecond
+	}), r)
 }
 
 // keep appends v, and drops the oldest value beyond keptReadings.

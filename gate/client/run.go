@@ -273,7 +273,7 @@ func (c *Client) connect(attempt context.Context) (stream, error) {
 	}
 	conn := opened.conn
 	c.ticket = opened.ticket
-	hello := frame.Hello{MinVersion: frame.Version, MaxVersion: frame.VersionNewest, Device: c.cfg.Device, Client: c.cfg.Name, Token: c.ticket.Token, LastSeq: c.contact}
+	hello := frame.Hello{MinVersion: frame.VersionMobile, MaxVersion: frame.VersionNewest, Device: c.cfg.Device, Client: c.cfg.Name, Token: c.ticket.Token, LastSeq: c.contact}
 	c.mu.Lock()
 	if c.token != "" {
 		hello.Resume, hello.Token, hello.LastSeq = true, c.token, c.lastSeq
@@ -319,7 +319,7 @@ func (c *Client) welcome(payload []byte) error {
 		c.stats.Resumes++
 	}
 	c.acceptedLocked(w.LastRequest)
-	c.resendLocked(w.LastRequest, w.Version)
+	c.resendLocked(w.LastRequest)
 	if len(c.pending) > 0 {
 		c.watch.expectLocked()
 	}
@@ -336,13 +336,12 @@ func (c *Client) welcome(payload []byte) error {
 // resendLocked sends everything that the gate has not accepted, after an
 // acknowledgement that also retires the older resume token. A write is at most
 // one frame over resendBytes, which stays under the gate's cap on messages.
-func (c *Client) resendLocked(last, version uint64) {
+func (c *Client) resendLocked(last uint64) {
 	c.ackingLocked()
 	out := (&frame.Ack{Seq: c.lastSeq}).Append(nil)
-	if version >= frame.VersionMobile {
-		if out = c.appendPingLocked(out); c.cfg.Lane != nil { // the ping asks for the gate's time
-			out = frame.AppendWantLane(out)
-		}
+	out = c.appendPingLocked(out) // asks for the gate's time
+	if c.cfg.Lane != nil {
+		out = frame.AppendWantLane(out)
 	}
 	for _, p := range c.pending {
 		if p.seq <= last {

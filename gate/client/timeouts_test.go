@@ -92,6 +92,7 @@ func TestGateFallsSilent(t *testing.T) {
 						first = false
 						return near, nil
 					},
+					SilenceTimeout: -1, // it would end the waits before their own deadlines
 				})
 				require.NoError(t, err)
 				defer c.Close()
@@ -117,7 +118,7 @@ func TestASlowUploadHasNoTotalDeadline(t *testing.T) {
 		go func() {
 			r := frame.Reader{Src: far, MaxBytes: 1 << 10}
 			_, _ = r.Next()
-			_, _ = far.Write((&frame.Welcome{Version: 1, Token: "r", HeartbeatMillis: 60_000, MaxFrameBytes: 2 * size}).Append(nil))
+			_, _ = far.Write((&frame.Welcome{Version: frame.VersionNewest, Token: "r", HeartbeatMillis: 60_000, MaxFrameBytes: 2 * size}).Append(nil))
 			var err error
 			for i := 0; i < size>>16 && err == nil; i++ {
 				_, err = io.CopyN(io.Discard, far, 64<<10)
@@ -145,7 +146,7 @@ func fallSilent(conn net.Conn, welcomes, reads bool) {
 	if welcomes {
 		r := frame.Reader{Src: conn, MaxBytes: 1 << 10}
 		_, _ = r.Next() // the hello; the client's test fails without it
-		_, _ = conn.Write((&frame.Welcome{Version: 1, Token: "r"}).Append(nil))
+		_, _ = conn.Write((&frame.Welcome{Version: frame.VersionNewest, Token: "r"}).Append(nil))
 		_, _ = r.Next() // the acknowledgement
 	}
 	if reads {

@@ -36,7 +36,6 @@ type watch struct {
 	conn      stream
 	heartbeat time.Duration
 	welcomed  time.Duration
-	strict    bool // streams and heartbeats count; before frame.VersionMobile, a busy connection can look silent
 
 	// Owned by the reader.
 	ticked time.Duration // when the last reliable push arrived
@@ -66,10 +65,7 @@ const (
 
 func (c *Client) startWatchLocked(welcome *frame.Welcome) {
 	w := &watch{c: c, conn: c.conn, heartbeat: c.heartbeat, welcomed: c.now()}
-	w.strict = welcome.Version >= frame.VersionMobile && c.cfg.SilenceTimeout > 0
-	if w.strict {
-		w.handshake = w.welcomed - c.greeted
-	}
+	w.handshake = w.welcomed - c.greeted
 	w.ticked = w.welcomed - 2*c.cfg.SilenceTimeout
 	if welcome.Resumed { // the first push may continue a stream
 		w.ticked = w.welcomed - minTick
@@ -93,7 +89,7 @@ func (w *watch) expectLocked() {
 
 // pushed notes a reliable push. One that follows another within SilenceTimeout is part of a stream.
 func (w *watch) pushed() {
-	if !w.strict {
+	if w.c.cfg.SilenceTimeout <= 0 {
 		return
 	}
 	now := w.c.now()
@@ -164,7 +160,7 @@ func (w *watch) check() {
 func (w *watch) awaitAnswerLocked(now time.Duration) {
 	c, heard := w.c, time.Duration(w.waiting.Load())
 	waitsAlready := heard == probing || w.beat != 0 && heard <= w.beat
-	if !w.strict || waitsAlready {
+	if c.cfg.SilenceTimeout <= 0 || waitsAlready {
 		return
 	}
 	w.calmLocked(now)

@@ -25,7 +25,7 @@ type pingedGate struct {
 	pings, dials atomic.Int32
 }
 
-func withPingedGate(t *testing.T, version uint64, delay time.Duration, test func(*testing.T, *pingedGate)) {
+func withPingedGate(t *testing.T, delay time.Duration, test func(*testing.T, *pingedGate)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		near, far := memory.Pipe()
@@ -34,7 +34,7 @@ func withPingedGate(t *testing.T, version uint64, delay time.Duration, test func
 		served := make(chan struct{})
 		go func() {
 			defer close(served)
-			g.serve(version)
+			g.serve()
 		}()
 		c, err := Dial(t.Context(), Config{
 			Login: func(context.Context) (Ticket, error) { return Ticket{Addr: "gate", Token: "t"}, nil },
@@ -55,7 +55,7 @@ func withPingedGate(t *testing.T, version uint64, delay time.Duration, test func
 	})
 }
 
-func (g *pingedGate) serve(version uint64) {
+func (g *pingedGate) serve() {
 	r := frame.Reader{Src: g.conn, MaxBytes: 1 << 10}
 	for {
 		payload, err := r.Next()
@@ -64,11 +64,11 @@ func (g *pingedGate) serve(version uint64) {
 		}
 		switch frame.Kind(payload[0]) {
 		case frame.KindHello:
-			g.answer((&frame.Welcome{Version: version, Token: "r"}).Append(nil))
+			g.answer((&frame.Welcome{Version: frame.VersionNewest, Token: "r"}).Append(nil))
 		case frame.KindPing:
 			g.pings.Add(1)
 			ping, _ := frame.ParsePing(payload[1:])
-			g.answer((&frame.Pong{Stamp: ping.Stamp}).Append(nil))
+			g.answer((&frame.Pong{Stamp: ping.Stamp, Millis: uint64(time.Now().UnixMilli())}).Append(nil))
 		default:
 		}
 	}
@@ -93,7 +93,7 @@ func (g *pingedGate) push(n int, interval time.Duration) {
 func (g *pingedGate) connected() bool { return g.dials.Load() == 1 }
 
 func TestAnIdleClientPingsAndWakesOncePerHeartbeat(t *testing.T) {
-	withPingedGate(t, frame.VersionNewest, 80*time.Millisecond, func(t *testing.T, g *pingedGate) {
+	withPingedGate(t, 80*time.Millisecond, func(t *testing.T, g *pingedGate) {
 		var wakeups atomic.Int32
 		g.client.mu.Lock()
 		w := g.client.watch
@@ -115,7 +115,7 @@ func TestAnIdleClientPingsAndWakesOncePerHeartbeat(t *testing.T) {
 
 func TestAStreamCostsOnePingWhenItStops(t *testing.T) {
 	for _, interval := range []time.Duration{time.Second / 60, time.Second / 20, time.Second, 1200 * time.Millisecond} {
-		withPingedGate(t, frame.VersionNewest, 80*time.Millisecond, func(t *testing.T, g *pingedGate) {
+		withPingedGate(t, 80*time.Millisecond, func(t *testing.T, g *pingedGate) {
 			g.push(int(10*time.Second/interval), interval)
 			require.EqualValues(t, 1, g.pings.Load(), "after the welcome")
 			time.Sleep(2 * time.Second)
@@ -128,7 +128,7 @@ func TestAStreamCostsOnePingWhenItStops(t *testing.T) {
 }
 
 func TestTheHandshakeIsTheFirstRoundTrip(t *testing.T) {
-	withPingedGate(t, frame.VersionNewest, 3*time.Second, func(t *testing.T, g *pingedGate) {
+	withPingedGate(t, 3*time.Second, func(t *testing.T, g *pingedGate) {
 		g.push(2, 50*time.Millisecond)
 		time.Sleep(time.Minute)
 		require.True(t, g.connected())
@@ -136,7 +136,7 @@ func TestTheHandshakeIsTheFirstRoundTrip(t *testing.T) {
 }
 
 func TestAHeartbeatWaitsForASlowDownload(t *testing.T) {
-	withPingedGate(t, frame.VersionNewest, 0, func(t *testing.T, g *pingedGate) {
+	withPingedGate(t, 0, func(t *testing.T, g *pingedGate) {
 		g.muted.Store(true) // the pongs are behind the download
 		g.push(20, 7*time.Second)
 		time.Sleep(14 * time.Second)
@@ -147,21 +147,12 @@ func TestAHeartbeatWaitsForASlowDownload(t *testing.T) {
 }
 
 func TestAHeartbeatWaitsForARadioThatWakesUp(t *testing.T) {
-	withPingedGate(t, frame.VersionNewest, 80*time.Millisecond, func(t *testing.T, g *pingedGate) {
+	withPingedGate(t, 80*time.Millisecond, func(t *testing.T, g *pingedGate) {
 		for _, delay := range []time.Duration{1500 * time.Millisecond, 2500 * time.Millisecond} {
 			time.Sleep(time.Second)
 			g.delay.Store(int64(delay))
 			time.Sleep(30 * time.Second)
 		}
-		require.True(t, g.connected())
-	})
-}
-
-func TestAnOldGateGetsThreeHeartbeats(t *testing.T) {
-	withPingedGate(t, frame.VersionListEdits, 0, func(t *testing.T, g *pingedGate) {
-		g.muted.Store(true)
-		g.push(20, 50*time.Millisecond)
-		time.Sleep(38 * time.Second)
 		require.True(t, g.connected())
 	})
 }

@@ -3,10 +3,10 @@
 // Package conversations tests that the clients of all languages behave the same; games do not import it.
 // Its tests run the scripts in clients/testdata/conversations with each client, over TCP and WebSocket.
 // Each script runs twice: against real gateways, and against frames that were recorded with them.
-// The gateway must understand the frames of a released client as long as that client is in use.
 //
 // A script has one step per line. With -update, the test runs the scripts with the Go client and
-// writes the recorded frames between their lines.
+// writes the recorded frames between their lines. Pings, pongs and the frames of lanes depend on clocks,
+// so a recording leaves them out, and its replay skips them.
 //
 //	start DEVICE            a client starts
 //	mirror                  the client gets a view and a space; such a script has no recording

@@ -19,6 +19,7 @@ import (
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/conversations/internal/talk"
 	"github.com/troupe-go/troupe/gate/gatetest"
+	"github.com/troupe-go/troupe/gate/internal/frame"
 	"github.com/troupe-go/troupe/gate/lane"
 	"github.com/troupe-go/troupe/internal/clientprobe"
 	"github.com/troupe-go/troupe/troupetest"
@@ -30,8 +31,6 @@ type world struct {
 	t     *testing.T
 	ports []*port
 	tape  *tape
-	// newest limits the version that the gates speak over TCP, if not 0.
-	newest byte
 
 	speak atomic.Uint32 // the version in the next hello, if not 0
 }
@@ -214,21 +213,16 @@ func (r *tape) stop() []line {
 	return r.lines
 }
 
-// tapped is the gate's end of a TCP connection, with every frame on tape.
+// tapped is the gate's end of a TCP connection, with its frames on tape.
 type tapped struct {
 	net.Conn
 	w       *world
 	in, out []byte // of a frame that is not complete
-	greeted bool
 }
 
 func (c *tapped) Read(b []byte) (int, error) {
 	n, err := c.Conn.Read(b)
 	c.in = c.frames("c", append(c.in, b[:n]...))
-	if c.w.newest != 0 && !c.greeted && n > 6 {
-		b[6] = c.w.newest
-	}
-	c.greeted = true
 	if v := byte(c.w.speak.Load()); v != 0 && n > 6 {
 		c.w.speak.Store(0)
 		b[5], b[6] = v, v
@@ -245,7 +239,9 @@ func (c *tapped) Write(b []byte) (int, error) {
 func (c *tapped) frames(from string, b []byte) []byte {
 	for len(b) >= 4 && len(b)-4 >= int(binary.BigEndian.Uint32(b)) {
 		size := 4 + int(binary.BigEndian.Uint32(b))
-		c.w.tape.add(line{from, []string{hex.EncodeToString(b[:size])}})
+		if raw := b[:size]; !dependsOnClock(raw[frame.HeaderBytes:]) {
+			c.w.tape.add(line{from, []string{hex.EncodeToString(withoutGateTime(raw))}})
+		}
 		b = b[size:]
 	}
 	return b

@@ -5,7 +5,6 @@ package conversations
 import (
 	"encoding/hex"
 	"flag"
-	"io"
 	"net"
 	"net/http"
 	"testing"
@@ -20,7 +19,7 @@ import (
 var update = flag.Bool("update", false, "record the conversations anew")
 
 // TestRecorded plays each script with each client and the frames of the recording: the
-// client has to write the same bytes as the Go client did.
+// client has to write the same bytes as the Go client did, except for the frames that depend on a clock.
 func TestRecorded(t *testing.T) {
 	t.Parallel()
 	for _, s := range scripts(t) {
@@ -30,9 +29,8 @@ func TestRecorded(t *testing.T) {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
 			if *update {
-				w := newWorld(t, s.resume())
-				w.newest = frame.VersionListEdits // the frames of later versions depend on clocks
-				s = w.run(s, goPlayer(t), false)
+				noLane := func(_ int, cfg *gate.Config) { cfg.Lane = nil } // its bytes would bypass the tape
+				s = newWorld(t, s.resume(), noLane).run(s, goPlayer(t), false)
 				s.write(t)
 			}
 			for _, c := range clients(t) {
@@ -65,6 +63,8 @@ func replay(t *testing.T, s script, p *player, web bool) {
 		})))
 	}
 	var conn net.Conn
+	var fromClient *frame.Reader
+	var hasClosed bool
 	defer func() {
 		if conn != nil {
 			_ = conn.Close()
@@ -84,20 +84,23 @@ func replay(t *testing.T, s script, p *player, web bool) {
 			select {
 			case next := <-arrived:
 				require.Equal(t, l.rest[0], next.gate, "line %d: it connects to", i)
-				conn = next.conn
+				conn, fromClient = next.conn, &frame.Reader{Src: next.conn, MaxBytes: 1 << 10}
 			case <-time.After(patience):
 				require.Failf(t, "it does not connect", "line %d", i)
 			}
 		case "c":
-			want, err := hex.DecodeString(l.rest[0])
-			require.NoError(t, err)
-			got := make([]byte, len(want))
 			require.NoError(t, conn.SetReadDeadline(time.Now().Add(patience)))
-			n, err := io.ReadFull(conn, got)
-			require.Equal(t, l.rest[0], hex.EncodeToString(got[:n]), "line %d: %v", i, err)
+			got, err := nextRecordable(fromClient)
+			require.NoError(t, err, "line %d", i)
+			require.Equal(t, l.rest[0][2*frame.HeaderBytes:], hex.EncodeToString(got), "line %d", i)
 		case "g":
 			_, err := conn.Write(withLongHeartbeat(t, fromHex(t, l.rest[0])))
-			require.NoError(t, err, "line %d", i)
+			if !hasClosed { // a client need not wait for the answer to its goodbye
+				require.NoError(t, err, "line %d", i)
+			}
+		case "close":
+			hasClosed = true
+			p.obey(s, l, ports, web)
 		case "cut":
 			_ = conn.Close()
 		case "down", "up":
@@ -111,12 +114,45 @@ func replay(t *testing.T, s script, p *player, web bool) {
 	}
 }
 
+// dependsOnClock reports whether recordings leave a frame out, because a clock decides its time or its content.
+func dependsOnClock(payload []byte) bool {
+	switch frame.Kind(payload[0]) {
+	case frame.KindPing, frame.KindPong, frame.KindWantLane, frame.KindLane:
+		return true
+	}
+	return false
+}
+
+// nextRecordable returns the payload of the next frame that does not depend on a clock.
+func nextRecordable(r *frame.Reader) ([]byte, error) {
+	for {
+		payload, err := r.Next()
+		if err != nil || !dependsOnClock(payload) {
+			return payload, err
+		}
+	}
+}
+
+// withoutGateTime removes the time of the last Pong from an automatic login, because a replay has no Pong.
+// It returns other frames unchanged.
+func withoutGateTime(raw []byte) []byte {
+	kind, body, err := frame.Split(raw[frame.HeaderBytes:])
+	if err != nil || kind != frame.KindHello {
+		return raw
+	}
+	hello, err := frame.ParseHello(body)
+	if err != nil || hello.Resume {
+		return raw
+	}
+	hello.LastSeq = min(hello.LastSeq, frame.ContactUnknown)
+	return hello.Append(nil)
+}
+
 // withLongHeartbeat sets the heartbeat of a Welcome to an hour, and returns other frames unchanged.
-// On a busy machine, a client would otherwise send a Ping that is not in the recording.
+// On a busy machine, a client would otherwise give up the connection, whose pings get no answer.
 func withLongHeartbeat(t *testing.T, recorded []byte) []byte {
 	t.Helper()
-	const lengthBytes = 4
-	kind, body, err := frame.Split(recorded[lengthBytes:])
+	kind, body, err := frame.Split(recorded[frame.HeaderBytes:])
 	require.NoError(t, err)
 	if kind != frame.KindWelcome {
 		return recorded

@@ -14,7 +14,6 @@ namespace Troupe
         // A connection that was given up stays open until the next attempt has a result. If it is alive after all, the
         // player does not appear offline.
         private ITransport? silent;
-        private bool mobile; // the gate speaks version 3 or later
         private bool networkChanged;
 
         /// <summary>
@@ -43,7 +42,7 @@ namespace Troupe
 
         /// <summary>
         /// Returns the gate's Unix time in milliseconds, accurate to half a round trip. It is null during the first round
-        /// trip after the login, and with a gate that does not send its time.
+        /// trip after the login.
         /// </summary>
         public long? ServerNow()
         {
@@ -85,7 +84,7 @@ namespace Troupe
                 Drop(default, "silence", true);
                 return;
             }
-            if (mobile && UseLane && LaneError == null && !transport!.Asked)
+            if (UseLane && LaneError == null && !transport!.Asked)
             {
                 transport.Asked = true;
                 writer.WantLane();
@@ -103,14 +102,14 @@ namespace Troupe
         {
             var stamp = frame.Number();
             requests.Accepted(frame.Number());
-            var millis = mobile ? frame.Number() : 0;
+            var millis = frame.Number();
             frame.Done();
-            if (millis != 0) contact = millis;
+            contact = millis;
             if (stamp == 0) return; // the gate only shows that it is alive
             var roundTrip = Math.Max(0, now - stamp);
             RoundTrip = TimeSpan.FromMilliseconds(roundTrip);
             silence.Measured(roundTrip);
-            if (millis != 0) serverClock.Read(millis, roundTrip, now);
+            serverClock.Read(millis, roundTrip, now);
         }
 
         private void CloseSilent()

@@ -477,7 +477,7 @@ namespace Troupe
 
         private void Welcome(FrameReader frame, long now)
         {
-            mobile = frame.Number() >= 3;
+            frame.Number(); // version
             var resumed = frame.Flag();
             frame.Wide(); // session
             token = frame.Text(2048);
@@ -497,10 +497,10 @@ namespace Troupe
             Acking();
             writer.Ack(lastSeq); // retires the older token
             Write();
-            if (mobile) Ping(now); // for the gate's time
+            Ping(now); // for the gate's time
             requests.Resend(last, transport!);
             CloseSilent();
-            silence.Start(now, greetedAt, heartbeat, mobile, resumed);
+            silence.Start(now, greetedAt, heartbeat, resumed);
             Report(new ClientEvent(resumed ? ClientState.Resumed : ClientState.Connected, gate));
             if (!resumed) MarkViewsStale();
         }

@@ -49,7 +49,7 @@ namespace Troupe
     internal sealed class FrameWriter
     {
         internal const int Header = 4;
-        private const int Version = 1;
+        private const int OldestVersion = 3;
 
         internal byte[] Buffer = new byte[256];
         internal int Size;
@@ -64,7 +64,7 @@ namespace Troupe
         internal void Hello(bool resume, string token, string device, string client, long lastSeq, bool listEdits)
         {
             Begin(FrameKind.Hello);
-            Number(Version);
+            Number(OldestVersion);
             Number(listEdits ? 5UL : 3UL);
             Number(resume ? 1UL : 0UL);
             Text(token);

@@ -96,7 +96,6 @@ namespace Troupe
         private long? ticked; // when the last reliable push arrived
         private long slack; // delays the probe, so that a slow stream needs no ping between its pushes
         private bool streaming; // pushes of a stream have arrived since the last probe
-        private bool strict; // streams and heartbeats count; before version 3, a busy connection can look silent
         private bool expecting;
         private int deaths;
         private readonly List<long> roundTrips = new List<long>();
@@ -121,12 +120,11 @@ namespace Troupe
         }
 
         /// <summary>Begins a connection whose hello was sent at greeted.</summary>
-        internal void Start(long now, long greeted, long heartbeat, bool mobile, bool resumed)
+        internal void Start(long now, long greeted, long heartbeat, bool resumed)
         {
             this.heartbeat = heartbeat;
             welcomed = fluent = now;
-            strict = mobile;
-            handshake = strict ? now - greeted : 0;
+            handshake = now - greeted;
             ticked = resumed ? now - MinTick : (long?)null; // the first push may continue a stream
             slack = 0;
             streaming = expecting = false;
@@ -143,7 +141,7 @@ namespace Troupe
         internal void Pushed(long now, bool isVolatile)
         {
             streaming |= isVolatile;
-            if (isVolatile || !strict || now - ticked < MinTick) return;
+            if (isVolatile || now - ticked < MinTick) return;
             var interval = now - ticked ?? long.MaxValue;
             ticked = now;
             if (interval > Timeout) return;
@@ -158,7 +156,7 @@ namespace Troupe
         /// </summary>
         internal void AwaitAnswer(long now, long heard)
         {
-            if (!strict || beatDue != null || probed != null) return;
+            if (beatDue != null || probed != null) return;
             beatDue = Math.Max(now + Math.Max(Timeout / 2 + PongWait, 2 * slowest), heard + heartbeat);
         }
 

@@ -52,9 +52,9 @@ namespace Troupe.Tests
             var gate = new FakeGate();
             gate.Hear(FakeGate.Welcome());
             for (var seq = 1; seq <= 3; seq++) gate.Hear(FakeGate.Push(seq, 10 << 10));
-            Check.Equal("Hello Ack", gate.Last.Kinds);
+            Check.Equal("Hello Ack Ping WantLane", gate.Last.Kinds);
             gate.Hear(FakeGate.Push(4, 10 << 10));
-            Check.Equal("Hello Ack Ack", gate.Last.Kinds);
+            Check.Equal("Hello Ack Ping WantLane Ack", gate.Last.Kinds);
         }
 
         public static void ResumesWithoutALogin()
@@ -95,11 +95,11 @@ namespace Troupe.Tests
 
         public static void PingsAndGivesSilenceUp()
         {
-            var gate = new FakeGate();
+            var gate = new FakeGate(options => options.SilenceTimeout = TimeSpan.FromSeconds(-1)); // only the three heartbeats count
             gate.Hear(FakeGate.Welcome());
             for (var i = 0; i < 15; i++) gate.Pass(1000);
-            Check.Equal("Hello Ack Ping", gate.Last.Kinds);
-            gate.Hear(FakeGate.Frame(FrameKind.Pong, 1000, 0));
+            Check.Equal("Hello Ack Ping WantLane Ping", gate.Last.Kinds);
+            gate.Hear(FakeGate.Frame(FrameKind.Pong, 1000, 0, 1));
             for (var i = 0; i < 44; i++) gate.Pass(1000);
             Check.Equal(1, gate.Connections.Count);
             for (var i = 0; i < 3; i++) gate.Pass(1000);
@@ -112,8 +112,8 @@ namespace Troupe.Tests
             var gate = new FakeGate();
             gate.Hear(FakeGate.Welcome());
             gate.Pass(8000);
-            Check.Equal("Hello Ack Ping", gate.Last.Kinds);
-            gate.Hear(FakeGate.Frame(FrameKind.Pong, 9000, 0));
+            Check.Equal("Hello Ack Ping WantLane Ping", gate.Last.Kinds);
+            gate.Hear(FakeGate.Frame(FrameKind.Pong, 9000, 0, 1));
             for (var i = 0; i < 7; i++) gate.Pass(1000);
             Check.Equal(1, gate.Connections.Count, "it is alive");
             gate.Pass(8000);
@@ -127,10 +127,10 @@ namespace Troupe.Tests
             gate.Hear(FakeGate.Welcome());
             gate.Date += TimeSpan.FromSeconds(4);
             gate.Pass();
-            Check.Equal("Hello Ack", gate.Last.Kinds);
+            Check.Equal("Hello Ack Ping WantLane", gate.Last.Kinds);
             gate.Date += TimeSpan.FromSeconds(8);
             gate.Pass();
-            Check.Equal("Hello Ack Ping", gate.Last.Kinds);
+            Check.Equal("Hello Ack Ping WantLane Ping", gate.Last.Kinds);
         }
 
         public static void CallsEndInTime()
@@ -221,7 +221,7 @@ namespace Troupe.Tests
             gate.Client.Reload("riddles");
             Check.Equal("Connected: g, Disconnected: riddles, Reload, Connected: g, Ended: riddles", string.Join(", ", gate.Seen.TakeLast(5)));
             Check.True(call.Exception?.InnerException is ClosedException, "the call failed");
-            Check.Equal("Hello Ack Request Goodbye", gate.Last.Kinds);
+            Check.Equal("Hello Ack Ping WantLane Request Goodbye", gate.Last.Kinds);
         }
 
         public static void TwoGatesThatEndDoNotPlayWithIt()
@@ -244,9 +244,9 @@ namespace Troupe.Tests
                 new byte[4], // empty
                 new byte[] { 255, 0, 0, 0 }, // enormous
                 FakeGate.Frame((FrameKind)99),
-                FakeGate.Frame(FrameKind.Pong, 5), // cut off
-                FakeGate.Frame(FrameKind.Pong, 5, 7, 1), // too long
-                FakeGate.Frame(FrameKind.Pong, new byte[] { 0x80, 0x00 }, 7), // a number that is not minimal
+                FakeGate.Frame(FrameKind.Pong, 5, 7), // cut off
+                FakeGate.Frame(FrameKind.Pong, 5, 7, 1, 1), // too long
+                FakeGate.Frame(FrameKind.Pong, new byte[] { 0x80, 0x00 }, 7, 1), // a number that is not minimal
                 FakeGate.Push(3), // a gap
             })
             {

@@ -116,14 +116,14 @@ namespace Troupe.Tests
                 gate.Client.NewLane = factory;
                 gate.Client.NetworkChanged(); // the first connection is already open
                 gate.Pass();
-                gate.Hear(LinkTests.Welcome(3));
+                gate.Hear(FakeGate.Welcome());
                 gate.Hear(FakeGate.Frame(FrameKind.Lane, udp.Client.LocalEndPoint.ToString(), Offer));
                 Check.True(SpinWait.SpinUntil(() => { gate.Pass(0); return gate.Client.LaneError == failure; }, 30000), "it reports the failure");
                 gate.Hear(FakeGate.Push(1));
                 Check.Equal(("push 7", 2, LaneState.None), (gate.Seen.Last(), gate.Connections.Count, gate.Client.Link.Lane));
                 gate.Client.NetworkChanged();
                 gate.Pass();
-                gate.Hear(LinkTests.Welcome(3));
+                gate.Hear(FakeGate.Welcome());
                 Check.Equal("Hello Ack Ping", gate.Last.Kinds, "it does not ask again");
             }
         }
@@ -155,7 +155,7 @@ namespace Troupe.Tests
         {
             using var udp = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
             var gate = new FakeGate();
-            var welcome = LinkTests.Welcome(3);
+            var welcome = FakeGate.Welcome();
             var offer = FakeGate.Frame(FrameKind.Lane, udp.Client.LocalEndPoint.ToString(), Offer);
             gate.Hear(welcome);
             gate.Hear(offer);

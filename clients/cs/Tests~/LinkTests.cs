@@ -7,12 +7,10 @@ namespace Troupe.Tests
     /// <summary>Dead connections, changes of the network, and the gate's time.</summary>
     internal static class LinkTests
     {
-        internal static byte[] Welcome(int version) => FakeGate.Frame(FrameKind.Welcome, version, 0, 5, "resume-token", 0, 15000, 65536, "g");
-
-        private static FakeGate Connected(int version = 1)
+        private static FakeGate Connected()
         {
             var gate = new FakeGate();
-            gate.Hear(Welcome(version));
+            gate.Hear(FakeGate.Welcome());
             return gate;
         }
 
@@ -22,10 +20,10 @@ namespace Troupe.Tests
         }
 
         /// <summary>Answers the last ping, whose body is its stamp and one byte of acknowledgment.</summary>
-        private static void Pong(FakeGate gate, params object[] time)
+        private static void Pong(FakeGate gate, long time = 1)
         {
             var ping = gate.Last.Sent.Last(frame => frame[4] == (byte)FrameKind.Ping);
-            gate.Hear(FakeGate.Frame(FrameKind.Pong, new object[] { ping[5..^1], 0 }.Concat(time).ToArray()));
+            gate.Hear(FakeGate.Frame(FrameKind.Pong, ping[5..^1], 0, time));
         }
 
         public static void ADeadConnectionIsReplacedAfterTwoSecondsAndThenEverMoreSlowly()
@@ -64,7 +62,7 @@ namespace Troupe.Tests
             Play(gate, 1050);
             Pong(gate);
             Play(gate, 5000);
-            Check.Equal("Hello Ack Ping", gate.Last.Kinds);
+            Check.Equal("Hello Ack Ping WantLane Ping", gate.Last.Kinds);
             gate.Hear(FakeGate.Push(0));
             Play(gate, 2100);
             Check.Equal(2, gate.Connections.Count);
@@ -86,7 +84,7 @@ namespace Troupe.Tests
         {
             foreach (var interval in new[] { 10, 50, 1000 })
             {
-                var gate = Connected(4);
+                var gate = Connected();
                 Stream(gate, 10, interval);
                 Check.Equal(1, Pings(gate), "only the ping after the welcome");
                 Play(gate, 2300);
@@ -96,11 +94,11 @@ namespace Troupe.Tests
 
         public static void ASecondCutIsNoticedAsFastAsTheFirstAfterFiveSecondsWithoutASilence()
         {
-            var gate = Connected(4);
+            var gate = Connected();
             Stream(gate, 10, 50);
             Play(gate, 2100);
-            gate.Hear(FakeGate.Frame(FrameKind.Welcome, 4, 1, 5, "resume-token", 0, 15000, 65536, "g"));
-            Pong(gate, 1);
+            gate.Hear(FakeGate.Welcome(true));
+            Pong(gate);
             for (var seq = 11; seq <= 140; seq++)
             {
                 Play(gate, 50);
@@ -112,24 +110,24 @@ namespace Troupe.Tests
 
         public static void AViewThatStopsCostsOnePing()
         {
-            var gate = Connected(4);
+            var gate = Connected();
             Stream(gate, 10, 50);
             Play(gate, 1100);
-            Pong(gate, 1);
+            Pong(gate);
             Play(gate, 14000);
             Check.Equal((1, 2), (gate.Connections.Count, Pings(gate)));
         }
 
         public static void AnIdleClientOnlySendsHeartbeatsAndResumesAfterAnUnansweredOne()
         {
-            var gate = Connected(4);
-            Pong(gate, 1);
+            var gate = Connected();
+            Pong(gate);
             for (var i = 0; i < 8; i++)
             {
                 Play(gate, 5000);
                 gate.Hear(FakeGate.Push(2 * i + 1), FakeGate.Push(2 * i + 2)); // rare changes of two views are no stream
                 Play(gate, 10000);
-                Pong(gate, 1);
+                Pong(gate);
             }
             Check.Equal(1 + 8, Pings(gate));
             Play(gate, 16950);
@@ -140,17 +138,17 @@ namespace Troupe.Tests
 
         public static void AHeartbeatWaitsForASlowDownload()
         {
-            var gate = Connected(4);
+            var gate = Connected();
             Stream(gate, 20, 7000);
             Check.Equal(1, gate.Connections.Count);
         }
 
         public static void AHeartbeatWaitsForARadioThatWakesUp()
         {
-            var gate = Connected(4);
-            Pong(gate, 1);
+            var gate = Connected();
+            Pong(gate);
             Play(gate, 16500);
-            Pong(gate, 1);
+            Pong(gate);
             Play(gate, 16000); // 2.5 s after the next heartbeat
             Check.Equal(1, gate.Connections.Count);
         }
@@ -159,23 +157,15 @@ namespace Troupe.Tests
         {
             var gate = new FakeGate();
             Play(gate, 3000);
-            gate.Hear(Welcome(4));
+            gate.Hear(FakeGate.Welcome());
             Stream(gate, 2, 50);
             Play(gate, 4000);
             Check.Equal(1, gate.Connections.Count);
         }
 
-        public static void AnOldGateGetsThreeHeartbeats()
-        {
-            var gate = Connected(2);
-            Stream(gate, 10, 50);
-            Play(gate, 44000);
-            Check.Equal(1, gate.Connections.Count);
-        }
-
         public static void OneLatePongDoesNotDelayTheDetection()
         {
-            var gate = Connected(4);
+            var gate = Connected();
             Pong(gate, 1000000);
             gate.Client.Send(1, new byte[0]);
             Play(gate, 1950);
@@ -186,10 +176,10 @@ namespace Troupe.Tests
 
         public static void AnAutomaticLoginNamesTheTimeOfTheLastPong()
         {
-            var gate = Connected(4);
+            var gate = Connected();
             gate.Hear(FakeGate.Bye(Reason.Reload));
             gate.Pass();
-            gate.Hear(Welcome(4));
+            gate.Hear(FakeGate.Welcome());
             Pong(gate, 100);
             gate.Hear(FakeGate.Bye(Reason.Reload));
             gate.Pass();
@@ -208,7 +198,7 @@ namespace Troupe.Tests
         public static void ServerNowFollowsTheFastestPong()
         {
             Check.Equal(null, Connected().Client.ServerNow());
-            var gate = Connected(4);
+            var gate = Connected();
             Play(gate, 80);
             Pong(gate, 1000000);
             Check.Equal(1000040, gate.Client.ServerNow());

@@ -19,8 +19,8 @@ namespace Troupe.Tests
             var answer = new PlayerSayReply { Again = "hello", Count = 3 }.Encode();
             gate.Hear(FakeGate.Frame(FrameKind.Reply, 1, 1, 0, answer));
             Check.Equal("hello 3", said.Result.Again + " " + said.Result.Count);
-            Check.Equal("Hello Ack Request Request", gate.Last.Kinds);
-            var routed = new FrameReader(gate.Last.Sent[3], 5, gate.Last.Sent[3].Length - 5);
+            Check.Equal("Hello Ack Ping WantLane Request Request", gate.Last.Kinds);
+            var routed = new FrameReader(gate.Last.Sent[5], 5, gate.Last.Sent[5].Length - 5);
             Check.Equal("2 0 3", routed.Number() + " " + routed.Number() + " " + routed.Number(), "number, acknowledgement, flags");
             routed.Number();
             Check.Equal("friend 8", routed.Text(32) + " " + routed.Signed());

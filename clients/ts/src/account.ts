@@ -200,7 +200,7 @@ export class Account {
   private async migrate(): Promise<void> {
     if (!this.tokens.inherited) return;
     const token = this.token, namesServer = /^(\/|https?:)/i.test(this.url);
-    const own = namesServer || (await this.knows(token) ?? !await this.refuses(token));
+    const own = namesServer || await this.knows(token);
     if (!this.tokens.inherited) return; // another tab was faster
     if (!own) this.tokens.refused = token;
     this.token = own ? token : "";
@@ -210,7 +210,7 @@ export class Account {
   private async restore(): Promise<boolean> {
     const before = this.token;
     for (const token of this.tokens.aside) {
-      if (await this.knows(token) === false || await this.refuses(token)) continue;
+      if (!await this.knows(token) || await this.refuses(token)) continue;
       if (this.token === before) this.token = token;
       return true;
     }
@@ -224,14 +224,11 @@ export class Account {
     await this.tokens.saved; // if two guests are written at once, both tabs play the last one
   }
 
-  /** Asks whether the server has a token's account, without sending the secret. An older server gives undefined. */
-  private async knows(token: string): Promise<boolean | undefined> {
-    try {
-      return (await this.act("known", { player: accountOf(token) })).known;
-    } catch (err) {
-      if (err instanceof AccountError && err.code && isRefusal(err.status)) return undefined;
-      throw err;
-    }
+  /** Asks whether the server has a token's account, without sending the secret. */
+  private async knows(token: string): Promise<boolean> {
+    const { known } = await this.act("known", { player: accountOf(token) });
+    if (typeof known !== "boolean") throw new AccountError(`the response of account/known lacks the field "known"`, "", 200);
+    return known;
   }
 
   /** Asks whether a token is invalid on this server. */

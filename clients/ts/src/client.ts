@@ -4,7 +4,7 @@ import { AccountError } from "./account.js";
 import { guard, messageOf } from "./callbacks.js";
 import {
   decode, encodeAck, encodeGoodbye, encodeHello, encodePing, encodeRequest,
-  Reason, reasonName, Splitter, SUBPROTOCOL, VERSION_MOBILE,
+  Reason, reasonName, Splitter, SUBPROTOCOL,
   type Goodbye, type Incoming, type Reply, type Route, type Welcome,
 } from "./frame.js";
 import { ServerClock, Silence, type Link } from "./link.js";
@@ -194,7 +194,7 @@ export class Client {
 
   /**
    * serverNow returns the gate's Unix time in milliseconds, accurate to half a round trip. It is
-   * undefined during the first round trip after the login, and with a gate that does not send its time.
+   * undefined during the first round trip after the login.
    */
   serverNow(): number | undefined { return this.clock.at(this.now()); }
 
@@ -479,11 +479,11 @@ export class Client {
       case "lost": if (this.fresh(m.seq, size)) this.report({ state: "lossy", lost: m.count }); return;
       case "pong":
         this.accepted(m.lastRequest);
-        this.contact = m.millis || this.contact;
+        this.contact = m.millis;
         if (m.stamp === 0) return; // the gate only shows that it is alive
         this.roundTrip = Math.max(0, this.now() - m.stamp);
         this.silence.measured(this.roundTrip);
-        if (m.millis) this.clock.read(m.millis, this.roundTrip, this.now());
+        this.clock.read(m.millis, this.roundTrip, this.now());
     }
   }
 
@@ -505,7 +505,7 @@ export class Client {
     this.accepted(w.lastRequest);
     this.acking();
     this.write(encodeAck(this.lastSeq)); // retires the older token
-    if (w.version >= VERSION_MOBILE) this.ping(); // for the gate's time
+    this.ping(); // for the gate's time
     for (const p of this.pending) if (p.seq > w.lastRequest) this.write(p.raw);
     this.closeSilent();
     this.silence.start(w, this.heartbeat, this.greeted);

@@ -5,9 +5,8 @@
 
 import { decodeText, encodeText } from "./text.js";
 
-export const VERSION = 1;
-/** From this version on, a pong has the gate's time. */
-export const VERSION_MOBILE = 3;
+/** The oldest version spoken here. Its pongs have the gate's time. */
+const VERSION_OLDEST = 3;
 /** The newest version spoken here. It also has list edits and patches. */
 const VERSION_NEWEST = 5;
 export const SUBPROTOCOL = "troupe.v1";
@@ -44,7 +43,7 @@ export type Incoming =
   | { kind: "reply"; reply: Reply }
   | { kind: "push"; push: Push }
   | { kind: "lost"; seq: number; count: number }
-  | { kind: "pong"; stamp: number; lastRequest: number; millis?: number }
+  | { kind: "pong"; stamp: number; lastRequest: number; millis: number }
   | { kind: "goodbye"; goodbye: Goodbye };
 
 /** MalformedError: the bytes are not a frame of this version. */
@@ -95,7 +94,7 @@ class Writer {
 
 export function encodeHello(h: Hello) {
   const w = new Writer(Kind.Hello);
-  w.uvarint(VERSION); w.uvarint(VERSION_NEWEST); w.uvarint(h.resume ? 1 : 0);
+  w.uvarint(VERSION_OLDEST); w.uvarint(VERSION_NEWEST); w.uvarint(h.resume ? 1 : 0);
   w.string(h.token); w.string(h.device); w.string(h.client); w.uvarint(h.lastSeq);
   return w.finish();
 }
@@ -172,8 +171,6 @@ class Reader {
 
   rest(): Uint8Array { return this.b.slice(this.at, (this.at = this.b.length)); }
 
-  get more(): boolean { return this.at < this.b.length; }
-
   done() { if (this.at !== this.b.length) throw new MalformedError(); }
 }
 
@@ -197,7 +194,7 @@ export function decode(payload: Uint8Array): Incoming {
     case Kind.Push: return { kind: "push", push: { seq: r.uvarint(), event: r.uvarint(), data: r.rest() } };
     case Kind.Lost: { const m = { kind: "lost" as const, seq: r.uvarint(), count: r.uvarint() }; r.done(); return m; }
     case Kind.Pong: {
-      const m = { kind: "pong" as const, stamp: r.uvarint(), lastRequest: r.uvarint(), ...(r.more ? { millis: r.uvarint() } : {}) };
+      const m = { kind: "pong" as const, stamp: r.uvarint(), lastRequest: r.uvarint(), millis: r.uvarint() };
       r.done();
       return m;
     }

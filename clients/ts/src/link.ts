@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-import { VERSION_MOBILE, type Welcome } from "./frame.js";
+import type { Welcome } from "./frame.js";
 
 /** Link describes the quality of a client's connection. */
 export interface Link {
@@ -62,7 +62,6 @@ export class Silence {
   private streaming = false; // pushes of a stream have arrived since the last probe
   private ticked = 0; // when the last reliable push arrived
   private slack = 0; // delays the probe, so that a slow stream needs no ping between its pushes
-  private strict = false; // streams and heartbeats count; before VERSION_MOBILE, a busy connection can look silent
   private welcomed = 0;
   private fluent = 0; // since when the connection has needed no probe
   private handshake = 0; // from the hello to the welcome; the round trip until the first pong
@@ -81,8 +80,7 @@ export class Silence {
   start(welcome: Welcome, heartbeat: number, greeted: number): void {
     this.welcomed = this.fluent = this.client.now();
     this.heartbeat = heartbeat;
-    this.strict = this.enabled && welcome.version >= VERSION_MOBILE;
-    this.handshake = this.strict ? this.welcomed - greeted : 0;
+    this.handshake = this.welcomed - greeted;
     this.ticked = welcome.resumed ? this.welcomed - MIN_TICK : -Infinity; // the first push may continue a stream
     this.slack = 0;
   }
@@ -111,7 +109,7 @@ export class Silence {
   /** pushed notes a reliable push. One that follows another within the timeout is part of a stream. */
   pushed(now: number): void {
     const interval = now - this.ticked;
-    if (!this.strict || interval < MIN_TICK) return;
+    if (!this.enabled || interval < MIN_TICK) return;
     this.ticked = now;
     if (interval > this.timeout) return;
     this.slack = interval / 4;
@@ -124,7 +122,7 @@ export class Silence {
    * download on a slow link arrives in large messages.
    */
   awaitAnswer(heard: number): void {
-    if (!this.strict || this.beat !== undefined || this.probed !== undefined) return;
+    if (!this.enabled || this.beat !== undefined || this.probed !== undefined) return;
     const now = this.client.now();
     this.calm(now);
     const wait = Math.max(this.timeout / 2 + this.pongWait(), 2 * Math.max(0, ...this.roundTrips), heard + this.heartbeat - now);

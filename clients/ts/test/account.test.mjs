@@ -17,7 +17,6 @@ class Site {
   received = { dig: "", fish: "" };
   /** @type {(() => Response) | undefined} replaces every response */
   override;
-  hasKnown = true;
   guests = 0;
 
   /** @type {typeof fetch} */
@@ -26,7 +25,6 @@ class Site {
     const valid = this.databases[game], action = path.at(-1);
     this.received[game] += body;
     if (this.override) return this.override();
-    if (action === "known" && !this.hasKnown) return Response.json({ code: "invalid" }, { status: 404 });
     if (action === "known") return Response.json({ known: valid.some((t) => t.startsWith(`${player}.`)) });
     if (action === "guest") {
       this.guests++;
@@ -64,19 +62,27 @@ test("each server has one token, however its address is written", async () => {
   assert.ok(!site.received.fish.includes(dig));
 });
 
-for (const hasKnown of [true, false]) {
-  test(`a legacy token stays with its ${hasKnown ? "" : "older "}server`, async () => {
-    const site = Object.assign(legacySite(), { hasKnown });
-    assert.equal(await plays(site.open("/fish/")), "1.SECRET");
-    const account = site.open("/dig/");
+test("a legacy token stays with its server", async () => {
+  const site = legacySite();
+  assert.equal(await plays(site.open("/fish/")), "1.SECRET");
+  const account = site.open("/dig/");
+  assert.equal(account.token, "77.OLD");
+  assert.equal(await plays(account), "77.OLD");
+  assert.ok(!site.received.fish.includes("OLD"));
+  assert.equal(site.items.get(LEGACY), "77.OLD", "for a rollback");
+  account.token = "";
+  assert.equal(await plays(site.open("/dig/")), "2.SECRET", "a discarded token does not return");
+});
+
+test("a legacy token stays secret and in use if the server does not say whether it knows the account", async () => {
+  for (const [status, body] of [[404, { code: "invalid" }], [200, {}]]) {
+    const site = legacySite(), account = site.open("/dig/");
+    site.override = () => Response.json(body, { status });
+    await assert.rejects(account.login());
+    assert.ok(!site.received.dig.includes("OLD"));
     assert.equal(account.token, "77.OLD");
-    assert.equal(await plays(account), "77.OLD");
-    assert.equal(site.received.fish.includes("OLD"), !hasKnown);
-    assert.equal(site.items.get(LEGACY), "77.OLD", "for a rollback");
-    account.token = "";
-    assert.equal(await plays(site.open("/dig/")), "2.SECRET", "a discarded token does not return");
-  });
-}
+  }
+});
 
 test("a guest returns when the right database is back", async () => {
   const reactions = [() => {}, (account) => account.do("guest"), (account) => { account.token = ""; }];
@@ -161,7 +167,8 @@ test("a redirect passes the token only to the same server", async () => {
 });
 
 test("a character above 2^53 is selected exactly, or not at all", async () => {
-  const site = legacySite(), account = site.open("/dig/"), name = '{"player":1}', ids = ["9007199254740993", "-9223372036854775807", "7"];
+  const site = new Site(), account = site.open("/dig/"), name = '{"player":1}', ids = ["9007199254740993", "-9223372036854775807", "7"];
+  account.token = "77.SECRET";
   site.override = () => new Response(`{"account":{"name":${JSON.stringify(name)},"characters":[${ids.map((id) => `{"player":${id}}`)}]}}`);
   const info = await account.do("info");
   assert.equal(info.name, name);

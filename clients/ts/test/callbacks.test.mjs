@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ACK, goodbye, HELLO, push, start, until, welcome } from "./fakes.mjs";
+import { ACK, goodbye, HELLO, PING, push, start, until, welcome } from "./fakes.mjs";
 
 // A mistake in the page's own callback is not the connection's.
 
@@ -28,7 +28,7 @@ test("survives callbacks that throw", async (t) => {
   sockets[1].hear(goodbye(3)); // reload
   await until(() => sockets[2]?.sent.length === 1);
   sockets[2].hear(welcome());
-  assert.deepEqual(sockets[2].kinds, [HELLO, ACK]);
+  assert.deepEqual(sockets[2].kinds, [HELLO, ACK, PING]);
   client.close();
   assert.deepEqual(got, [7, 8]);
   assert.deepEqual(reported, ["connected", "push", "push", "disconnected", "reload", "connected", "ended"]);

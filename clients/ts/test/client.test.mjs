@@ -7,11 +7,11 @@ import { ACK, frame, goodbye, GOODBYE, HELLO, PING, push, start, welcome, until 
 test("acknowledges by bytes, too", async () => {
   const { client, sockets: [socket] } = await start();
   socket.hear(welcome());
-  assert.deepEqual(socket.kinds, [HELLO, ACK]);
+  assert.deepEqual(socket.kinds, [HELLO, ACK, PING]);
   for (let seq = 1; seq <= 3; seq++) socket.hear(push(seq, 10 << 10));
-  assert.deepEqual(socket.kinds, [HELLO, ACK]);
+  assert.deepEqual(socket.kinds, [HELLO, ACK, PING]);
   socket.hear(push(4, 10 << 10));
-  assert.deepEqual(socket.kinds, [HELLO, ACK, ACK]);
+  assert.deepEqual(socket.kinds, [HELLO, ACK, PING, ACK]);
   client.close();
 });
 
@@ -52,7 +52,7 @@ test("pings when messages come, though its timers do not", async (t) => {
   t.mock.timers.setTime(Date.now() + 16_000);
   socket.hear(push(2, 1));
   socket.hear(push(3, 1));
-  assert.deepEqual(socket.kinds, [HELLO, ACK, PING]);
+  assert.deepEqual(socket.kinds, [HELLO, ACK, PING, PING]);
   client.close();
 });
 
@@ -67,10 +67,10 @@ test("survives timers that run once a minute", async (t) => {
     later(60_000);
     client.tick();
     later(1);
-    socket.hear(frame(5, 0, 0)); // the pong
+    socket.hear(frame(5, 0, 0, 1)); // the pong
   }
   assert.deepEqual(states, ["connected"]);
-  assert.deepEqual(socket.kinds, [HELLO, ACK, PING, PING, PING]);
+  assert.deepEqual(socket.kinds, [HELLO, ACK, PING, PING, PING, PING]);
   later(60_000);
   client.tick();
   later(60_000);

@@ -10,7 +10,7 @@ const bytes = (s) => new Uint8Array(Buffer.from(s, "hex"));
 // The same frames as TestGoldenFrames in gate/internal/frame.
 test("encodes what the gate reads", () => {
   assert.equal(hex(encodeHello({ resume: true, token: "tok", device: "dev", client: "cli", lastSeq: 300 })),
-    "000000120101050103746f6b0364657603636c69ac02");
+    "000000120103050103746f6b0364657603636c69ac02");
   assert.equal(hex(encodeRequest({ seq: 1, ack: 2, oneWay: true, method: 3, args: bytes("61") })), "00000006020102010361");
   assert.equal(hex(encodeRequest({ seq: 1, ack: 0, oneWay: false, method: -1, route: { name: "zone", id: -5 }, args: bytes("") })),
     "0000000f02010002ffffffff0f047a6f6e6509");
@@ -34,16 +34,16 @@ test("decodes what the gate writes", () => {
 });
 
 test("splits at every byte and refuses nonsense", () => {
-  const one = bytes("00000003050507");
+  const one = bytes("0000000405050709");
   for (let cut = 0; cut <= one.length; cut++) {
     const s = new Splitter();
     const frames = [...s.push(one.subarray(0, cut)), ...s.push(one.subarray(cut))];
     assert.equal(frames.length, 1);
-    assert.deepEqual(decode(frames[0]), { kind: "pong", stamp: 5, lastRequest: 7 });
+    assert.deepEqual(decode(frames[0]), { kind: "pong", stamp: 5, lastRequest: 7, millis: 9 });
   }
   assert.throws(() => new Splitter().push(bytes("00000000")), MalformedError);
   assert.throws(() => new Splitter().push(bytes("ffffffff")), MalformedError);
-  for (const bad of ["63", "05", "0505", "050507ff", "05800007", "0505" + "ff".repeat(10)]) {
+  for (const bad of ["63", "05", "0505", "050507", "05050709ff", "0580000709", "0505" + "ff".repeat(10)]) {
     assert.throws(() => decode(bytes(bad)), MalformedError, bad);
   }
 });
