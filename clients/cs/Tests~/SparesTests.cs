@@ -59,7 +59,11 @@ namespace Troupe.Tests
             var greeted = dials.Single(dial => !dial.Connection.Closed).Connection;
             Check.True(Encoding.ASCII.GetString(greeted.Sent[0]).Contains("token for " + winner), "the hello has the gate's token");
             greeted.Hear(FakeGate.Welcome());
-            while (passed < 20000) Pass();
+            while (passed < 20000)
+            {
+                if (passed % 1000 == 0) greeted.Hear(FakeGate.Frame(FrameKind.Pong, 0, 0, 1)); // the gate is alive
+                Pass();
+            }
             Check.Equal("Connected: g", string.Join(", ", gate.Seen));
             Check.Equal(logins, asked, "logins");
         }
