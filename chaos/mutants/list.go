@@ -162,7 +162,7 @@ var extra = []mutant{
 		{"cluster_directory.go", "case isQueueFull(err):", "case false:"},
 	}, check: underLoad()},
 	{name: "future-returned-after-move", layer: "L2", edits: []edit{
-		{"cluster_remote.go", "case m.remote != nil && !cl.mayForward(m, link):", "case m.remote != nil:"},
+		{"cluster_remote.go", "case m.remote != nil && !cl.mayForward(m):", "case m.remote != nil:"},
 	}, check: underLoad()},
 	{name: "no-epoch-in-documents", layer: "L2", edits: []edit{
 		{"node.go", "n.cluster.meta.Generation() + 1", "n.cluster.meta.Generation()"},
