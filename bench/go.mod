@@ -42,6 +42,7 @@ require (
 	github.com/flowchartsman/retry v1.2.0 // indirect
 	github.com/go-logr/logr v1.4.2 // indirect
 	github.com/go-logr/stdr v1.2.2 // indirect
+	github.com/go-sql-driver/mysql v1.11.0
 	github.com/gogo/protobuf v1.3.2 // indirect
 	github.com/golang/protobuf v1.5.4 // indirect
 	github.com/google/btree v1.1.3 // indirect
@@ -59,6 +60,7 @@ require (
 	github.com/hashicorp/memberlist v0.5.3 // indirect
 	github.com/hashicorp/raft v1.7.3 // indirect
 	github.com/hashicorp/raft-boltdb/v2 v2.3.1 // indirect
+	github.com/jackc/pgx/v5 v5.14.1
 	github.com/klauspost/compress v1.21.0 // indirect
 	github.com/klauspost/cpuid/v2 v2.2.9 // indirect
 	github.com/lithammer/shortuuid/v4 v4.0.0 // indirect
@@ -85,11 +87,14 @@ require (
 	github.com/reugn/go-quartz v0.14.0 // indirect
 	github.com/sean-/seed v0.0.0-20170313163322-e2103e2c3529 // indirect
 	github.com/spaolacci/murmur3 v1.1.0 // indirect
+	github.com/stretchr/testify v1.12.1
 	github.com/tidwall/btree v1.7.0 // indirect
 	github.com/tidwall/match v1.1.1 // indirect
 	github.com/tidwall/redcon v1.6.2 // indirect
 	github.com/tochemey/olric v0.2.0 // indirect
 	github.com/troupe-go/troupe/cmd/troupe v0.0.0-20270105081136-4d6739c7736c // indirect
+	github.com/troupe-go/troupe/console v0.0.0-20270105081136-4d6739c7736c
+	github.com/troupe-go/troupe/orm/postgres v0.0.0-20270105081136-4d6739c7736c
 	github.com/troupe-go/troupe/table/xlsx v0.0.0-20270105081136-4d6739c7736c // indirect
 	github.com/twmb/murmur3 v1.1.8 // indirect
 	github.com/vmihailenco/msgpack/v5 v5.4.1 // indirect
@@ -129,3 +134,7 @@ replace github.com/troupe-go/troupe/gate => ../gate
 tool github.com/troupe-go/troupe/cmd/troupe
 
 replace github.com/troupe-go/troupe/table/xlsx => ../table/xlsx
+
+replace github.com/troupe-go/troupe/console => ../console
+
+replace github.com/troupe-go/troupe/orm/postgres => ../orm/postgres

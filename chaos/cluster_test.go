@@ -10,8 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/troupe-go/troupe/chaos/internal/testbed"
-	_ "github.com/troupe-go/troupe/internal/nocache"
+	"github.com/troupe-go/troupe/internal/proctest/testbed"
 )
 
 // TestCrashIsNoticed: a node that ended with a panic is a violation; one that gave up,

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/troupe-go/troupe/chaos/internal/testbed"
+	"github.com/troupe-go/troupe/internal/proctest/testbed"
 )
 
 // headline is what the console said first at some moment; the rule is empty when all was well.

@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/troupe-go/troupe/chaos/internal/testbed"
+	"github.com/troupe-go/troupe/internal/proctest/testbed"
 )
 
 // dbStats are the figures of the database. A PostgreSQL server counts rows only.

@@ -17,7 +17,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/troupe-go/troupe/chaos/internal/testbed"
+	"github.com/troupe-go/troupe/internal/proctest/testbed"
 )
 
 // Desks are the shards of a stub. They have no documents: what keeps two of them

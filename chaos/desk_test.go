@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/troupe-go/troupe/chaos/internal/testbed"
+	"github.com/troupe-go/troupe/internal/proctest/testbed"
 )
 
 // violations are those of w, as errors.

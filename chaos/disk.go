@@ -14,7 +14,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/troupe-go/troupe/chaos/internal/testbed"
+	"github.com/troupe-go/troupe/internal/proctest/testbed"
 )
 
 // diskBytes is the size of every node's own file system.

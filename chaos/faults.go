@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/troupe-go/troupe/chaos/internal/testbed"
+	"github.com/troupe-go/troupe/internal/proctest/testbed"
 )
 
 // inject does one fault to the node i, or to the one that the class demands, and

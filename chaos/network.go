@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/troupe-go/troupe/chaos/internal/testbed"
+	"github.com/troupe-go/troupe/internal/proctest/testbed"
 )
 
 // network is the faults between the namespaces: links, routes, queues and

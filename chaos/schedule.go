@@ -13,7 +13,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/troupe-go/troupe/chaos/internal/testbed"
+	"github.com/troupe-go/troupe/internal/proctest/testbed"
 )
 
 // The classes of faults, by the numbers that the simulations use as well. Those of the

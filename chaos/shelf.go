@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/troupe-go/troupe/chaos/internal/testbed"
+	"github.com/troupe-go/troupe/internal/proctest/testbed"
 )
 
 // A shelf is an entity with several documents that are saved together: in two

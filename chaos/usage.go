@@ -6,7 +6,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/troupe-go/troupe/chaos/internal/testbed"
+	"github.com/troupe-go/troupe/internal/proctest/testbed"
 )
 
 // Held compares a node's process at the start of the run with the one at the

@@ -28,7 +28,7 @@ func idleCases() (all []compare.Case) {
 func idleCase(database string, nodes int) compare.Case {
 	const secondsPerDay = 24 * 60 * 60
 	prepare := func(b *compare.B) func(n int) {
-		tree, program := buildDeploysProgram(b, "idle", compare.Ours, "")
+		tree, program := buildStandaloneProgram(b, "idle", compare.Ours, "")
 		return func(n int) {
 			var perSecond struct{ Sent, Received, Binlog float64 }
 			duration := time.Duration(n) * time.Second

@@ -33,14 +33,6 @@ const (
 	mmoLatency = 150
 )
 
-// mmoReleased replaces current.go of mmoLoad in a commit whose example has neither TLS nor threads
-// for its gateways.
-const mmoReleased = `package main
-func gatewayThreads(int) int { return 0 }
-func secureServer(any) {}
-func secureBots(any) {}
-`
-
 // mmoCases measure the server of examples/mmo on one core, with its bots on another.
 func mmoCases() (all []compare.Case) {
 	for _, transport := range []string{"tcp", "tls"} {
@@ -166,38 +158,14 @@ func buildMMO(b *compare.B, commit string) (program string) {
 	compare.Must(err)
 	b.Cleanup(func() { compare.Must(os.RemoveAll(dir)) })
 	program = filepath.Join(dir, "load")
-	tree, load, build := root, mmoLoad, []string{"go", "build", "-trimpath", "-o", program}
+	tree, build := root, []string{"go", "build", "-trimpath", "-o", program}
 	if commit == mmoNoHistory {
 		build = append(build, "-overlay", withoutHistory(filepath.Join(root, "examples/mmo/game/player.go"), dir))
 	} else if commit != "" {
 		tree = checkOut(b, root, commit, mmoLoad)
-		load = adoptOldLayout(tree)
-		if !strings.Contains(output(b, filepath.Join(tree, load), "cat", "../../server/server.go"), "GateTLS") {
-			compare.Must(os.WriteFile(filepath.Join(tree, load, "current.go"), []byte(mmoReleased), 0o600))
-		}
 	}
-	output(b, tree, append(build, "./"+load)...)
+	output(b, tree, append(build, "./"+mmoLoad)...)
 	return program
-}
-
-// adoptOldLayout returns the folder of the load program in a tree from checkOut. Commit 3ea76194 has the
-// game in examples/games/mmo, so it copies the program there, with those import paths.
-func adoptOldLayout(tree string) (load string) {
-	if _, err := os.Stat(filepath.Join(tree, "examples/games/go.mod")); err != nil {
-		return mmoLoad
-	}
-	toOld := strings.NewReplacer("examples/mmo", "examples/games/mmo").Replace
-	files, err := os.ReadDir(filepath.Join(tree, mmoLoad))
-	compare.Must(err)
-	load = toOld(mmoLoad)
-	compare.Must(os.RemoveAll(filepath.Join(tree, load)))
-	compare.Must(os.MkdirAll(filepath.Join(tree, load), 0o755))
-	for _, file := range files {
-		source, err := os.ReadFile(filepath.Join(tree, mmoLoad, file.Name()))
-		compare.Must(err)
-		compare.Must(os.WriteFile(filepath.Join(tree, load, file.Name()), []byte(toOld(string(source))), 0o600))
-	}
-	return load
 }
 
 // withoutHistory writes an overlay for the compiler into dir, in which a file has no history tags.
@@ -226,15 +194,17 @@ func output(b *compare.B, dir string, args ...string) string {
 	return strings.TrimSpace(string(out))
 }
 
-// checkOut returns a temporary tree of a commit, in which the folder own is that of the working tree.
-func checkOut(b *compare.B, root, commit, own string) (tree string) {
+// checkOut returns a temporary tree of a commit, in which the folders own are those of the working tree.
+func checkOut(b *compare.B, root, commit string, own ...string) (tree string) {
 	dir, err := os.MkdirTemp("", "bench-commit")
 	compare.Must(err)
 	b.Cleanup(func() { compare.Must(os.RemoveAll(dir)) })
 	tree = filepath.Join(dir, "tree")
 	output(b, root, "git", "archive", "--prefix=tree/", "-o", tree+".tar", commit)
 	output(b, dir, "tar", "xf", "tree.tar")
-	compare.Must(os.RemoveAll(filepath.Join(tree, own)))
-	compare.Must(os.CopyFS(filepath.Join(tree, own), os.DirFS(filepath.Join(root, own))))
+	for _, folder := range own {
+		compare.Must(os.RemoveAll(filepath.Join(tree, folder)))
+		compare.Must(os.CopyFS(filepath.Join(tree, folder), os.DirFS(filepath.Join(root, folder))))
+	}
 	return tree
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/troupe-go/troupe/bench/compare"
 )
 
-// deploysFolder has the programs of the cases standalone/* and idle/*.
-const deploysFolder = "chaos/deploys"
+// standaloneFolder has the programs of the cases standalone/* and idle/*.
+const standaloneFolder = "bench/standalone"
 
 // standaloneCases measure one server with PostgreSQL: a deploy, a flood of guests, and durable messages.
 func standaloneCases() []compare.Case {
@@ -39,7 +39,7 @@ func standaloneCases() []compare.Case {
 
 // handoverCase has the number of players as its N, and their longest pause as its result.
 func handoverCase(name string, players int, about string, flags ...string) compare.Case {
-	measure := func(b *compare.B, n int, run deploysRun) {
+	measure := func(b *compare.B, n int, run standaloneRun) {
 		var r struct {
 			Longest, Median, First, Last, LongestGap time.Duration
 			FailedCalls                              float64
@@ -55,7 +55,7 @@ func handoverCase(name string, players int, about string, flags ...string) compa
 	}
 	return compare.Case{
 		Name: "standalone/handover/" + name, N: players, SmokeN: 10, Runs: 1, MaxRounds: 5, Long: true, Timeout: 10 * time.Minute,
-		Contenders: deploysContenders("handover", flags, measure),
+		Contenders: standaloneContenders("handover", flags, measure),
 		About: fmt.Sprintf("the longest wait for a reply among %d players, who call once a second and when they lose their connection, "+
 			"in a deploy of the starter with a queue; %s", players, about),
 	}
@@ -63,7 +63,7 @@ func handoverCase(name string, players int, about string, flags ...string) compa
 
 // arenaDeployCase has the number of players as its N, and their median pause as its result.
 func arenaDeployCase() compare.Case {
-	measure := func(b *compare.B, n int, run deploysRun) {
+	measure := func(b *compare.B, n int, run standaloneRun) {
 		var r struct{ Shortest, Median, Longest time.Duration }
 		run(&r, fmt.Sprint("-players=", n))
 		b.Elapsed(r.Median * time.Duration(n))
@@ -73,14 +73,14 @@ func arenaDeployCase() compare.Case {
 	}
 	return compare.Case{
 		Name: "standalone/arena/deploy", N: 1000, SmokeN: 16, Runs: 1, MaxRounds: 5, Long: true, Timeout: 10 * time.Minute,
-		Contenders: deploysContenders("arena", []string{"-latency=40ms"}, measure),
+		Contenders: standaloneContenders("arena", []string{"-latency=40ms"}, measure),
 		About:      "the median pause of 1,000 players in matches, in a deploy of the arena; the database allows 20 connections, and a round trip takes 40 ms",
 	}
 }
 
 // arenaRestartCase has the time until the server is ready as its result.
 func arenaRestartCase() compare.Case {
-	measure := func(b *compare.B, n int, run deploysRun) {
+	measure := func(b *compare.B, n int, run standaloneRun) {
 		var r struct {
 			Near, Far  time.Duration
 			RoundTrips float64
@@ -93,7 +93,7 @@ func arenaRestartCase() compare.Case {
 	}
 	return compare.Case{
 		Name: "standalone/arena/restart", N: 1, SmokeN: 1, Runs: 1, MaxRounds: 5, Long: true, Timeout: 10 * time.Minute,
-		Contenders: deploysContenders("arena", []string{"-latency=80ms"}, measure),
+		Contenders: standaloneContenders("arena", []string{"-latency=80ms"}, measure),
 		About:      "a restart of the arena until it is ready, and its sequential round trips to the database, which take 80 ms each",
 	}
 }
@@ -102,7 +102,7 @@ const quotaFlag = "-cpus=0.25"
 
 // floodCase has the seconds of the flood as its N, and the time per completed guest as its result.
 func floodCase(name, about string, flags ...string) compare.Case {
-	measure := func(b *compare.B, n int, run deploysRun) {
+	measure := func(b *compare.B, n int, run standaloneRun) {
 		if slices.Contains(flags, quotaFlag) && !mayCreateCgroup() {
 			compare.Must(compare.Skip("a CPU quota needs permission to create a cgroup"))
 		}
@@ -125,7 +125,7 @@ func floodCase(name, about string, flags ...string) compare.Case {
 	}
 	return compare.Case{
 		Name: "standalone/flood/" + name, N: 20, SmokeN: 2, Runs: 1, MaxRounds: 5, Long: true, Timeout: 10 * time.Minute,
-		Contenders: deploysContenders("flood", flags, measure),
+		Contenders: standaloneContenders("flood", flags, measure),
 		About:      "a new guest signs up, logs in and makes a call, while guests arrive at 5 times the starter's capacity; " + about,
 	}
 }
@@ -146,7 +146,7 @@ type messageResult struct {
 }
 
 func messageCase(name string, messages int, about string, timePerOp func(messageResult) time.Duration, flags ...string) compare.Case {
-	measure := func(b *compare.B, n int, run deploysRun) {
+	measure := func(b *compare.B, n int, run standaloneRun) {
 		var r messageResult
 		run(&r, fmt.Sprint("-messages=", n))
 		b.Elapsed(timePerOp(r) * time.Duration(n))
@@ -156,19 +156,19 @@ func messageCase(name string, messages int, about string, timePerOp func(message
 	}
 	return compare.Case{
 		Name: "standalone/message/" + name, N: messages, SmokeN: 32, Runs: 1, MaxRounds: 5, Long: true, Timeout: 10 * time.Minute,
-		Contenders: deploysContenders("messages", flags, measure),
+		Contenders: standaloneContenders("messages", flags, measure),
 		About:      "durable messages on a standalone server with PostgreSQL: " + about,
 	}
 }
 
-// A deploysRun runs a command of deploysFolder with one further flag, and decodes its output into result.
-type deploysRun func(result any, flag string)
+// A standaloneRun runs a command of standaloneFolder with one further flag, and decodes its output into result.
+type standaloneRun func(result any, flag string)
 
-// deploysContenders returns the working tree, and the baseline commit if one is set.
-func deploysContenders(command string, flags []string, measure func(b *compare.B, n int, run deploysRun)) []compare.Contender {
+// standaloneContenders returns the working tree, and the baseline commit if one is set.
+func standaloneContenders(command string, flags []string, measure func(b *compare.B, n int, run standaloneRun)) []compare.Contender {
 	contender := func(name, commit string) compare.Contender {
 		return compare.Contender{Name: name, New: func(b *compare.B) func(n int) {
-			tree, program := buildDeploysProgram(b, command, name, commit)
+			tree, program := buildStandaloneProgram(b, command, name, commit)
 			run := func(result any, flag string) {
 				printed := output(b, tree, slices.Concat([]string{program, flag}, flags)...)
 				compare.Must(json.Unmarshal([]byte(printed), result))
@@ -183,13 +183,13 @@ func deploysContenders(command string, flags []string, measure func(b *compare.B
 	return who
 }
 
-// buildDeploysProgram builds a command of deploysFolder in the working tree, or with the library of a commit.
-func buildDeploysProgram(b *compare.B, command, contender, commit string) (tree, program string) {
+// buildStandaloneProgram builds a command of standaloneFolder in the working tree, or with the library of a commit.
+func buildStandaloneProgram(b *compare.B, command, contender, commit string) (tree, program string) {
 	tree = output(b, "", "git", "rev-parse", "--show-toplevel")
 	program = filepath.Join(tree, "bin", "bench", command+"-"+contender)
 	if commit != "" {
-		tree = checkOut(b, tree, commit, deploysFolder)
+		tree = checkOut(b, tree, commit, "bench", "internal/proctest")
 	}
-	output(b, filepath.Join(tree, deploysFolder, command), "go", "build", "-trimpath", "-buildvcs=false", "-o", program)
+	output(b, filepath.Join(tree, standaloneFolder, command), "go", "build", "-trimpath", "-buildvcs=false", "-o", program)
 	return tree, program
 }

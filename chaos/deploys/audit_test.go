@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/proctest/hosting"
 )
 
 type orderKey struct{ player, number int64 }
@@ -23,7 +25,7 @@ type effects struct {
 // audit compares the database with the players' attempts, and returns the violations. An order must have
 // each of its effects once, or none at all. It may have none only if it was not confirmed, or if it
 // was confirmed without Save by a process in killed. issued are the IDs that belong to no order.
-func audit(stored Stored, players []*player, killed, issued []int64) (violations []string) {
+func audit(stored hosting.Stored, players []*player, killed, issued []int64) (violations []string) {
 	report := func(format string, args ...any) { violations = append(violations, fmt.Sprintf(format, args...)) }
 	found := collectEffects(stored)
 	ids := slices.Clone(issued)
@@ -67,10 +69,10 @@ func audit(stored Stored, players []*player, killed, issued []int64) (violations
 	return violations
 }
 
-func collectEffects(stored Stored) map[orderKey]effects {
+func collectEffects(stored hosting.Stored) map[orderKey]effects {
 	found := map[orderKey]effects{}
 	for _, p := range stored.Players {
-		each := func(entries []Entry, add func(*effects, Entry)) {
+		each := func(entries []hosting.Entry, add func(*effects, hosting.Entry)) {
 			for _, entry := range entries {
 				key := orderKey{entry.Player, entry.Number}
 				e := found[key]
@@ -78,18 +80,18 @@ func collectEffects(stored Stored) map[orderKey]effects {
 				found[key] = e
 			}
 		}
-		each(p.Orders, func(e *effects, entry Entry) { e.orders, e.id = append(e.orders, p.Key), entry.ID })
-		each(p.Mails, func(e *effects, _ Entry) { e.mails = append(e.mails, p.Key) })
-		each(p.Reminders, func(e *effects, _ Entry) { e.reminders = append(e.reminders, p.Key) })
+		each(p.Orders, func(e *effects, entry hosting.Entry) { e.orders, e.id = append(e.orders, p.Key), entry.ID })
+		each(p.Mails, func(e *effects, _ hosting.Entry) { e.mails = append(e.mails, p.Key) })
+		each(p.Reminders, func(e *effects, _ hosting.Entry) { e.reminders = append(e.reminders, p.Key) })
 	}
 	return found
 }
 
 func TestAudit(t *testing.T) {
 	const pid = 7
-	once, twice := []Entry{{Player: 1, ID: 50}}, []Entry{{Player: 1, ID: 50}, {Player: 1}}
+	once, twice := []hosting.Entry{{Player: 1, ID: 50}}, []hosting.Entry{{Player: 1, ID: 50}, {Player: 1}}
 	for name, c := range map[string]struct {
-		orders, mails, reminders []Entry
+		orders, mails, reminders []hosting.Entry
 		unsaved                  bool
 		killed, issued           []int64
 		want                     string
@@ -104,7 +106,7 @@ func TestAudit(t *testing.T) {
 		"repeated ID":           {orders: once, mails: once, reminders: once, issued: []int64{50}, want: "repeats"},
 	} {
 		sender := &player{id: 1, attempts: []attempt{{order{To: 2, Save: !c.unsaved}, receipt{Player: 1, ID: 50, PID: pid}}}}
-		stored := Stored{Players: []StoredPlayer{{Key: "player/1", Orders: c.orders, Reminders: c.reminders}, {Key: "player/2", Mails: c.mails}}}
+		stored := hosting.Stored{Players: []hosting.StoredPlayer{{Key: "player/1", Orders: c.orders, Reminders: c.reminders}, {Key: "player/2", Mails: c.mails}}}
 		violations := audit(stored, []*player{sender}, c.killed, c.issued)
 		if c.want == "" {
 			require.Empty(t, violations, name)

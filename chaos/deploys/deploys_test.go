@@ -25,8 +25,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	_ "github.com/troupe-go/troupe/internal/nocache"
 	"github.com/troupe-go/troupe/internal/proctest"
+	"github.com/troupe-go/troupe/internal/proctest/hosting"
 	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
@@ -111,12 +111,12 @@ var kinds = []kind{
 // TestDeploys deploys the starter under load, and audits the database afterwards.
 func TestDeploys(t *testing.T) {
 	testlevel.Long(t, "takes minutes")
-	program, err := BuildStarter(t.Context(), t.TempDir())
+	program, err := hosting.BuildStarter(t.Context(), t.TempDir())
 	require.NoError(t, err)
 	t.Run("postgres", func(t *testing.T) { testDeploys(t, program, proctest.Postgres(t, ""), nearDatabase()) })
 	t.Run("mysql", func(t *testing.T) { testDeploys(t, program, proctest.MySQL(t), nearDatabase()) })
 	t.Run("small plan", func(t *testing.T) {
-		link, err := NewLink(limitedPostgres(t, 20), 40*time.Millisecond)
+		link, err := hosting.NewLink(limitedPostgres(t, 20), 40*time.Millisecond)
 		require.NoError(t, err)
 		t.Cleanup(func() { require.NoError(t, link.Close()) })
 		testDeploys(t, program, link.URL, scenario{deploys: min(*count, len(kinds)), players: 500, pause: time.Second, crowdPause: 15 * time.Second})
@@ -158,10 +158,10 @@ func limitedPostgres(t *testing.T, connections int) string {
 func testDeploys(t *testing.T, program, database string, s scenario) {
 	group := proctest.ForTest(t)
 	r := &run{
-		t: t, group: group, platform: NewPlatform(group, program, database),
+		t: t, group: group, platform: hosting.NewPlatform(group, program, database),
 		random: rand.New(rand.NewPCG(*seed, 0)), checked: map[string]int{},
 	}
-	r.flags = func(i *Instance) []string {
+	r.flags = func(i *hosting.Instance) []string {
 		return []string{fmt.Sprint("-admit-all=", s.admitsAll), "-id-file", r.idFile(i)}
 	}
 	t.Cleanup(r.platform.Close)
@@ -224,40 +224,42 @@ func schedule(t *testing.T, random *rand.Rand, deploys int) []step {
 type run struct {
 	t         *testing.T
 	group     *proctest.Group
-	platform  *Platform
+	platform  *hosting.Platform
 	random    *rand.Rand
-	flags     func(*Instance) []string // of the program
+	flags     func(*hosting.Instance) []string // of the program
 	steady    []*player
-	instances []*Instance
-	serving   *Instance      // has the traffic
-	killed    []int64        // process IDs
-	checked   map[string]int // bytes of each log that checkLogs has read
+	instances []*hosting.Instance
+	serving   *hosting.Instance // has the traffic
+	killed    []int64           // process IDs
+	checked   map[string]int    // bytes of each log that checkLogs has read
 	// expectedError matches the lines that checkLogs ignores. It may be nil.
 	expectedError *regexp.Regexp
 }
 
 // start starts an instance on the disk of an earlier one, or on an empty disk.
-func (r *run) start(disk string) *Instance {
-	i := &Instance{Name: fmt.Sprintf("game%02d", len(r.instances)), Port: proctest.ReservePorts(r.t, 1), Disk: disk}
+func (r *run) start(disk string) *hosting.Instance {
+	i := &hosting.Instance{Name: fmt.Sprintf("game%02d", len(r.instances)), Port: proctest.ReservePorts(r.t, 1), Disk: disk}
 	r.instances = append(r.instances, i)
 	require.NoError(r.t, r.platform.Start(r.t.Context(), i, r.flags(i)...))
 	return i
 }
 
-func (r *run) route(i *Instance) {
+func (r *run) route(i *hosting.Instance) {
 	r.serving = i
 	r.platform.Route(i)
 }
 
-func (r *run) terminate(i *Instance) { require.NoError(r.t, r.group.Shutdown(syscall.SIGTERM, i.Name)) }
+func (r *run) terminate(i *hosting.Instance) {
+	require.NoError(r.t, r.group.Shutdown(syscall.SIGTERM, i.Name))
+}
 
-func (r *run) kill(i *Instance) {
+func (r *run) kill(i *hosting.Instance) {
 	require.NoError(r.t, r.group.Crash(i.Name))
 	r.killed = append(r.killed, int64(r.group.Process(i.Name).PID()))
 }
 
 // failDeploy starts an instance that gets no traffic, and ends it.
-func (r *run) failDeploy(overlap time.Duration, end func(*Instance)) {
+func (r *run) failDeploy(overlap time.Duration, end func(*hosting.Instance)) {
 	failed := r.start("")
 	time.Sleep(overlap)
 	end(failed)
@@ -311,10 +313,10 @@ func (r *run) checkLogs(during string, errorsAllowed bool) {
 	}
 }
 
-func (r *run) idFile(i *Instance) string { return filepath.Join(r.group.Dir, i.Name+".ids") }
+func (r *run) idFile(i *hosting.Instance) string { return filepath.Join(r.group.Dir, i.Name+".ids") }
 
 // issuedIDs returns the IDs that instances have issued in addition to those of orders.
-func (r *run) issuedIDs(instances ...*Instance) (ids []int64) {
+func (r *run) issuedIDs(instances ...*hosting.Instance) (ids []int64) {
 	for _, i := range instances {
 		text, err := os.ReadFile(r.idFile(i))
 		if os.IsNotExist(err) {

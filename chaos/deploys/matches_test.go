@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/internal/proctest"
+	"github.com/troupe-go/troupe/internal/proctest/hosting"
 	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
@@ -62,8 +63,8 @@ func kindNamed(t *testing.T, name string) kind {
 
 func testMatches(t *testing.T, program, database string, deploys ...kind) {
 	group := proctest.ForTest(t)
-	r := &run{t: t, group: group, platform: NewPlatform(group, program, database), random: rand.New(rand.NewPCG(*seed, 0)), checked: map[string]int{}}
-	r.flags = func(i *Instance) []string { return []string{"-tick-file", r.tickFile(i)} }
+	r := &run{t: t, group: group, platform: hosting.NewPlatform(group, program, database), random: rand.New(rand.NewPCG(*seed, 0)), checked: map[string]int{}}
+	r.flags = func(i *hosting.Instance) []string { return []string{"-tick-file", r.tickFile(i)} }
 	t.Cleanup(r.platform.Close)
 	r.route(r.start(""))
 	duelists := startDuelists(t, r.platform.URL(), 8)
@@ -129,12 +130,14 @@ func (r *run) awaitLastMatches(duelists []*duelist) {
 	}))
 }
 
-func (r *run) tickFile(i *Instance) string { return filepath.Join(r.group.Dir, i.Name+".ticks") }
+func (r *run) tickFile(i *hosting.Instance) string {
+	return filepath.Join(r.group.Dir, i.Name+".ticks")
+}
 
 // auditTicks checks that each room has run each tick once, except after a crash. It returns the keys of the rooms.
 func (r *run) auditTicks() (rooms []string) {
-	last, previous := map[string]int{}, map[string]*Instance{}
-	interrupted := map[*Instance]int{}
+	last, previous := map[string]int{}, map[string]*hosting.Instance{}
+	interrupted := map[*hosting.Instance]int{}
 	for _, i := range r.instances {
 		text, err := os.ReadFile(r.tickFile(i))
 		require.NoError(r.t, err)

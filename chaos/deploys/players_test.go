@@ -30,7 +30,7 @@ const (
 	methodOrder     = 100
 )
 
-// order and receipt are those of testdata/ledger.go.
+// order and receipt are those of internal/proctest/hosting/testdata/ledger.go.
 type order struct {
 	Number, To int64
 	RemindIn   time.Duration

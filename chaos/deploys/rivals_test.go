@@ -24,7 +24,7 @@ import (
 
 const rivalCount = 8
 
-// A rival trades, searches for matches and submits scores through the routes of testdata/rivals.go.
+// A rival trades, searches for matches and submits scores through the routes of internal/proctest/hosting/testdata/rivals.go.
 type rival struct {
 	t                   *testing.T
 	addr, name, partner string

@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/internal/proctest"
+	"github.com/troupe-go/troupe/internal/proctest/hosting"
 )
 
 var release = flag.String("release", "", "the `commit` or tag from which TestUpgrade upgrades")
@@ -35,7 +36,7 @@ func TestUpgrade(t *testing.T) {
 		t.Skip("needs -release, which make upgrade passes")
 	}
 	old := buildRelease(t, *release)
-	current, err := BuildStarter(t.Context(), t.TempDir())
+	current, err := hosting.BuildStarter(t.Context(), t.TempDir())
 	require.NoError(t, err)
 	t.Run("three nodes", func(t *testing.T) { upgradeCluster(newUpgrade(t, old, current, proctest.Postgres(t, ""))) })
 	t.Run("standalone on postgres", func(t *testing.T) {
@@ -86,9 +87,9 @@ type upgrade struct {
 
 func newUpgrade(t *testing.T, old, current, database string) *upgrade {
 	group := proctest.ForTest(t)
-	r := &run{t: t, group: group, platform: NewPlatform(group, old, database), checked: map[string]int{}}
-	r.platform.env = []string{"DEPLOYS_RIVALS=1"}
-	r.flags = func(i *Instance) []string { return []string{"-admit-all", "-http", i.Addr()} }
+	r := &run{t: t, group: group, platform: hosting.NewPlatform(group, old, database), checked: map[string]int{}}
+	r.platform.Env = []string{"DEPLOYS_RIVALS=1"}
+	r.flags = func(i *hosting.Instance) []string { return []string{"-admit-all", "-http", i.Addr()} }
 	t.Cleanup(r.platform.Close)
 	return &upgrade{run: r, phases: []phase{
 		{name: "the upgrade", program: current},
@@ -114,17 +115,17 @@ func upgradeCluster(u *upgrade) {
 	t, firstPort := u.t, proctest.ReservePorts(u.t, queuePorts+nodes)
 	var peers []string
 	for n := range nodes {
-		i := &Instance{Name: fmt.Sprint("n", n+1), Port: proctest.ReservePorts(t, 1)}
+		i := &hosting.Instance{Name: fmt.Sprint("n", n+1), Port: proctest.ReservePorts(t, 1)}
 		u.instances = append(u.instances, i)
 		peers = append(peers, i.Name+"="+proctest.Addr(firstPort+n))
 	}
-	socket := func(i *Instance) string { return filepath.Join(u.group.Dir, i.Name+".sock") }
-	launch := func(i *Instance) {
+	socket := func(i *hosting.Instance) string { return filepath.Join(u.group.Dir, i.Name+".sock") }
+	launch := func(i *hosting.Instance) {
 		flags := append(u.flags(i), "-name", i.Name, "-peers", strings.Join(peers, ","), "-any-gate", "-admin-socket", socket(i))
 		require.NoError(t, u.platform.launch(i, flags...))
 	}
-	operate := func(args ...string) { runCommand(t, u.platform.program, append(args, "-to", socket(u.serving))...) }
-	admit := func(i *Instance) {
+	operate := func(args ...string) { runCommand(t, u.platform.Program, append(args, "-to", socket(u.serving))...) }
+	admit := func(i *hosting.Instance) {
 		require.NoError(t, u.group.AwaitReady(t.Context(), i.Name, waitLimit, i.Addr()))
 		u.route(i)
 		operate("check-restart")
@@ -163,7 +164,7 @@ func (u *upgrade) startLoad() {
 
 func (u *upgrade) begin(p phase) {
 	u.t.Logf("%s %s begins", time.Now().Format(time.TimeOnly), p.name)
-	u.platform.program = p.program
+	u.platform.Program = p.program
 	if p.refusesBoards {
 		u.expectedError = regexp.MustCompile("troupe_leaderboard.*" + newerVersion)
 	}

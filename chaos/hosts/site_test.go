@@ -24,9 +24,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/chaos/internal/testbed"
-	_ "github.com/troupe-go/troupe/internal/nocache"
 	"github.com/troupe-go/troupe/internal/proctest"
+	"github.com/troupe-go/troupe/internal/proctest/testbed"
 )
 
 func TestMain(m *testing.M) {
@@ -69,7 +68,7 @@ type site struct {
 // newSite starts the database. The nodes reach it by the name db.
 func newSite(t *testing.T) *site {
 	if !enabled {
-		t.Skip("run make hosts")
+		t.Skip("needs the flag -hosts, and root")
 	}
 	require.True(t, testbed.Isolated(), "the kernel allows no network namespaces")
 	dir, err := testbed.TempDir("hosts")

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/troupe-go/troupe/chaos/internal/testbed"
+	"github.com/troupe-go/troupe/internal/proctest/testbed"
 )
 
 // diskBytes is the size of a node's own file system, most of it a hole.

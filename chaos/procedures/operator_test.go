@@ -25,8 +25,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
-
-	_ "github.com/troupe-go/troupe/internal/nocache"
 )
 
 var (

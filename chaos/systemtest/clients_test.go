@@ -18,7 +18,6 @@ import (
 
 	"github.com/troupe-go/troupe/account"
 	"github.com/troupe-go/troupe/gate/client"
-	_ "github.com/troupe-go/troupe/internal/nocache"
 )
 
 // Each client plays as a guest, registers, continues with the stored token, signs in on another device, and signs out.

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 
-// Package proctest runs real processes for tests and for the commands in chaos. It builds, starts,
-// signals and stops them, keeps their logs, and provides ports and databases. Package
-// chaos/internal/testbed adds network namespaces, disks and certificates.
+// Package proctest runs real processes for tests and for the commands in chaos and bench. It builds, starts,
+// signals and stops them, keeps their logs, and provides ports and databases. Package testbed adds network
+// namespaces and disks, and package hosting imitates a hosting platform.
 package proctest
 
 import (

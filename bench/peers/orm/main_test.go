@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"github.com/troupe-go/troupe/bench/compare"
-	_ "github.com/troupe-go/troupe/internal/nocache"
 )
 
 func TestMain(m *testing.M) {

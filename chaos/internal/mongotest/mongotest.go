@@ -22,7 +22,6 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
-	_ "github.com/troupe-go/troupe/internal/nocache" // the tests start programs
 	"github.com/troupe-go/troupe/internal/proctest"
 )
 
@@ -68,7 +67,7 @@ func (r ReplicaSet) String() string { return r.Name + "/" + strings.Join(r.Membe
 func Programs(t testing.TB) string {
 	mongod := os.Getenv("TROUPE_TEST_MONGOD")
 	if mongod == "" {
-		t.Skip("set TROUPE_TEST_MONGOD to the program mongod, or run `make databases SERVERS=mongodb`")
+		t.Skip("set TROUPE_TEST_MONGOD to the program mongod, or run `.ci/databases mongodb`")
 	}
 	return filepath.Dir(mongod)
 }

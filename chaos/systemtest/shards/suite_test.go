@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Package shards tests the MongoDB store on real sharded clusters. `make databases` runs it.
+// Package shards tests the MongoDB store on real sharded clusters. `.ci/databases mongodb` runs it.
 package shards
 
 import (

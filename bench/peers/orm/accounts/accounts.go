@@ -10,7 +10,7 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// Run "make bin/troupe" in the root of the repository first.
+// Run "make generate" in the root of the repository, which builds that program.
 //go:generate ../../../../bin/troupe gen
 
 // Data is a document of about 1 KiB.

@@ -6,8 +6,6 @@ import (
 	"context"
 	"os"
 	"testing"
-
-	_ "github.com/troupe-go/troupe/internal/nocache"
 )
 
 // BenchmarkLoad compares loads, of which one also installs the fence, with a bare

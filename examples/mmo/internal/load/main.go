@@ -90,7 +90,7 @@ func measure(ctx context.Context, o options) (err error) {
 	}
 	cfg := bots.Config{Count: o.bots, Seed: 1, Tables: game.Tables, PerSecond: o.loginsPerSecond()}
 	if o.tls {
-		secureBots(&cfg)
+		cfg.TLS = loopbackTLS()
 	}
 	cfg.Login = func(ctx context.Context, name, secret string) (ticket client.Ticket, err error) {
 		err = server.call(ctx, "login", login{name, secret}, &ticket)

@@ -37,11 +37,11 @@ func serve(ctx context.Context, o options) error {
 	debug.SetGCPercent(1000)
 	debug.SetMemoryLimit(1500 << 20)
 	if os.Getenv("GOMAXPROCS") == "" {
-		runtime.GOMAXPROCS(2*runtime.GOMAXPROCS(0) + gatewayThreads(o.nodes))
+		runtime.GOMAXPROCS(2*runtime.GOMAXPROCS(0) + max(o.nodes-1, 0)) // each further gateway has a thread
 	}
 	cfg := server.Config{Nodes: o.nodes, HTTP: "127.0.0.1:0", Page: web.Page()}
 	if o.tls {
-		secureServer(&cfg)
+		cfg.GateTLS = loopbackTLS()
 	}
 	s, err := server.Start(ctx, cfg)
 	if err != nil {

@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: MIT
+
+// Messages sends durable messages on a standalone server with PostgreSQL, and prints their cost as a line
+// of JSON. It is the program of the benchmark cases standalone/message/*. The cases also build it with
+// the library of a baseline commit.
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"log/slog"
+	"os"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/bench/standalone"
+	"github.com/troupe-go/troupe/mq"
+	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/postgres"
+	"github.com/troupe-go/troupe/server"
+)
+
+var (
+	senders  = flag.Int("senders", 256, "actors that send at the same time, each to a receiver of its own")
+	messages = flag.Int("messages", 20_000, "messages of all senders; rounded up to a multiple of -senders")
+	pause    = flag.Duration("pause", 0, "time between two messages of a sender")
+)
+
+const waitLimit = 2 * time.Minute
+
+// result describes the measured messages. A latency ends when the receiver's handler runs. Elapsed
+// ends when the database has the effects of all messages.
+type result struct {
+	Messages             int
+	Elapsed, Median, P99 time.Duration
+}
+
+func main() {
+	flag.Parse()
+	ctx := context.Background()
+	err := standalone.WithPostgres(ctx, func(database string) error { return run(ctx, database) })
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+}
+
+func run(ctx context.Context, database string) (err error) {
+	if *senders < 1 || *messages < 1 {
+		return errors.New("-senders and -messages must be positive")
+	}
+	dir, err := os.MkdirTemp("", "messages")
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	s, err := server.New(ctx, server.Config{
+		HTTP: server.Off, AdminHTTP: server.Off, PlainText: true, DataDir: dir, Database: database,
+		Kinds:     []troupe.Kind{troupe.Virtual[mailbox](kind)},
+		Documents: []*orm.Type{orm.Document[mailboxData](kind)},
+		Parts:     []server.Part{postgres.Part(postgres.Options{}), mq.Part(mq.Config{})},
+		// The senders saturate the node, which must not shed their calls.
+		Node: troupe.Config{Late: -1, Logger: slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn}))},
+	})
+	if err != nil {
+		return err
+	}
+	l := &load{server: s}
+	troupe.Provide(s.Node(), l)
+	err = s.Start(ctx)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, s.Stop(ctx)) }()
+
+	_, err = l.round(ctx, 1) // activates the actors and starts the queue
+	if err != nil {
+		return err
+	}
+	r, err := l.round(ctx, (*messages+*senders-1) / *senders)
+	if err != nil {
+		return err
+	}
+	return json.NewEncoder(os.Stdout).Encode(r)
+}
+
+type load struct {
+	server *server.Server
+	sent   int64 // in all rounds
+
+	mu        sync.Mutex
+	latencies []time.Duration // of this round
+}
+
+func (l *load) record(latency time.Duration) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.latencies = append(l.latencies, latency)
+}
+
+func (l *load) handled() int {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return len(l.latencies)
+}
+
+// round lets each sender send a number of messages, and waits until their effects are stored.
+func (l *load) round(ctx context.Context, each int) (r result, err error) {
+	ctx, cancel := context.WithTimeout(ctx, waitLimit)
+	defer cancel()
+	r.Messages = each * *senders
+	l.sent += int64(r.Messages)
+	began, errs := time.Now(), make([]error, *senders)
+	var sending sync.WaitGroup
+	for i := range *senders {
+		sending.Go(func() { errs[i] = l.send(ctx, i, each) })
+	}
+	sending.Wait()
+	err = errors.Join(errs...)
+	if err != nil {
+		return r, err
+	}
+	err = l.awaitStored(ctx, r.Messages)
+	if err != nil {
+		return r, err
+	}
+	r.Elapsed = time.Since(began)
+
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	slices.Sort(l.latencies)
+	r.Median, r.P99 = l.latencies[len(l.latencies)/2], l.latencies[len(l.latencies)*99/100]
+	l.latencies = nil
+	return r, nil
+}
+
+func (l *load) send(ctx context.Context, sender, count int) error {
+	from := troupe.HandleOf(l.server.Node(), troupe.ID(kind, int64(1+sender)))
+	time.Sleep(*pause * time.Duration(sender) / time.Duration(*senders)) // spreads the senders over the pause
+	for count > 0 {
+		_, err := troupe.Invoke(ctx, from, send, sendArgs{To: int64(1 + *senders + sender)})
+		if errors.Is(err, troupe.ErrOutboxFull) {
+			time.Sleep(time.Millisecond)
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		count--
+		time.Sleep(*pause)
+	}
+	return nil
+}
+
+func (l *load) awaitStored(ctx context.Context, count int) error {
+	for ; ctx.Err() == nil; time.Sleep(5 * time.Millisecond) {
+		if l.handled() < count {
+			continue
+		}
+		page, err := orm.Find[mailboxData](ctx, l.server.DB(), orm.Limit(2**senders))
+		if err != nil {
+			return err
+		}
+		var received int64
+		for _, found := range page.Items {
+			received += found.Data.Received
+		}
+		if received > l.sent {
+			return fmt.Errorf("%d messages have taken effect, but only %d were sent", received, l.sent)
+		}
+		if received == l.sent {
+			return nil
+		}
+	}
+	return fmt.Errorf("%d of %d messages were handled: %w", l.handled(), count, ctx.Err())
+}
