@@ -40,6 +40,7 @@ type Summary struct {
 	Transfers       int64              `json:"transfers"`
 	BankRounds      int64              `json:"bank_rounds"`
 	Bank            BankCounts         `json:"bank"`
+	Letters         *LetterCounts      `json:"letters,omitempty"`
 	IDs             int                `json:"ids"`
 	Handlers        int                `json:"handlers"`
 	Overlaps        int                `json:"handler_overlaps"`
@@ -87,7 +88,7 @@ func (w *workload) check() *Summary {
 		Seed: w.seed, Commit: commit(), DB: w.o.db, Lease: w.o.ttl.String(), Seconds: math.Round(w.now().Seconds()), Namespaces: w.o.namespaces, Faults: make(map[string]int),
 		Ops: w.answered.Load(), Unknown: w.unknown.Load(), FailedTries: w.failed.Load(),
 		FaultsTotal: len(w.faults), Transfers: w.bank.transfers, BankRounds: w.bank.rounds, IDs: len(w.ids.list),
-		Violations: []string{}, Exits: w.exits, Leaders: w.leaders,
+		Violations: []string{}, Exits: w.exits, Leaders: w.leaders, Letters: w.letters.counts,
 	}
 	for _, f := range w.faults {
 		s.Faults[f.Class]++

@@ -76,25 +76,36 @@ func (c *cluster) host(i int) int {
 func (c *cluster) ip(i int) string { return testbed.NodeIP(c.host(i)) }
 
 func (c *cluster) http(i int) string { return fmt.Sprintf("%s:%d", c.ip(i), 18100+c.host(i)) }
-func (c *cluster) peer(i int) string { return fmt.Sprintf("%s:%d", c.ip(i), 18200+c.host(i)) }
 func (c *cluster) gate(i int) string { return fmt.Sprintf("%s:%d", c.ip(i), 18400+c.host(i)) }
 
+// peer leaves room for the ports of the queue, at the offsets 100 and 200.
+func (c *cluster) peer(i int) string { return fmt.Sprintf("%s:%d", c.ip(i), 18500+c.host(i)) }
+
 // start makes the disks, the certificates and all processes, and waits until every node is ready.
+// With -letters, it starts only the first node; see grow.
 func (c *cluster) start(ctx context.Context) error {
 	for i := 0; i < nodes && c.o.namespaces; i++ {
-		if err := errors.Join(c.disk(i).Create(ctx, diskBytes), c.issue(i)); err != nil {
+		if err := errors.Join(c.disk(i).Create(ctx, c.diskBytes()), c.issue(i)); err != nil {
 			return err
 		}
 	}
 	if err := c.startDB(ctx); err != nil {
 		return err
 	}
-	for i := range nodes {
+	if c.o.letters {
+		return c.startNodes(ctx, 0, 1)
+	}
+	return c.startNodes(ctx, 0, nodes)
+}
+
+// startNodes starts the nodes at the places from first up to, but not including, end.
+func (c *cluster) startNodes(ctx context.Context, first, end int) error {
+	for i := first; i < end; i++ {
 		if err := c.boot(ctx, i); err != nil {
 			return err
 		}
 	}
-	for i := range nodes {
+	for i := first; i < end; i++ {
 		if err := c.ready(ctx, i); err != nil {
 			return err
 		}
@@ -122,10 +133,14 @@ func (c *cluster) args(i int) []string {
 	for v := range voters {
 		list = append(list, name(v)+"="+c.peer(v))
 	}
+	if c.o.letters && !c.late[i] {
+		list = list[:1] // the first node forms the cluster alone
+	}
 	return []string{
 		"-mode", "node", "-name", c.names[i], "-dir", c.dir, "-data", c.data(i), "-record", filepath.Join(c.dir, "handlers."+name(i)),
 		"-listen", c.peer(i), "-http", c.http(i), "-gate", c.gate(i), "-db", c.dbURL(), "-voters", strings.Join(list, ","), fmt.Sprintf("-voter=%v", i < voters),
 		fmt.Sprintf("-late=%v", c.late[i]), fmt.Sprintf("-dev=%v", !c.o.namespaces), "-ttl", c.o.ttl.String(),
+		fmt.Sprintf("-letters=%v", c.o.letters), fmt.Sprintf("-sync-later=%v", c.o.syncLater),
 	}
 }
 

@@ -18,7 +18,12 @@ import (
 )
 
 // diskBytes is the size of every node's own file system.
-const diskBytes = 64 << 20
+func (c *cluster) diskBytes() int64 {
+	if c.o.letters {
+		return 1 << 30 // the queue uses up to 3/8 of it
+	}
+	return 64 << 20
+}
 
 // logFile finds the node's raft log.
 func (c *cluster) logFile(i int) (string, error) {

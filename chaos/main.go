@@ -3,6 +3,7 @@
 // Command chaos injects faults into real processes and checks what their clients saw.
 //
 //	go run ./chaos -duration 60s -faults all -seed 1 -json
+//	go run ./chaos -duration 60s -letters
 //
 // Every node lives in a network namespace of its own inside one that is made for
 // the run, and disappears with it. Who is not root needs a kernel that allows
@@ -42,14 +43,19 @@ func main() {
 	flag.IntVar(&o.pairs, "pairs", 4, "every how many faults two are injected at once; 0 never")
 	flag.StringVar(&o.db, "db", "bolt", "bolt: the embedded store in a process of its own; postgres: a PostgreSQL server of the run's own")
 	flag.StringVar(&o.breaks, "break", "", "leave a rule out, to see that the run notices: groups, shards, requests, transactions or recovery")
+	flag.BoolVar(&o.letters, "letters", false, "add the queue, and payments by durable messages; implies -db postgres, and has its own classes of faults")
+	flag.BoolVar(&o.syncLater, "sync-later", false, "with -letters: the queue acknowledges messages before they are on disk")
 	flag.Parse()
+	if o.letters {
+		o.db = "postgres"
+	}
 	if o.breaks != "" && broken[o.breaks] == nil {
 		fmt.Fprintf(os.Stderr, "chaos: there is no -break %q\n", o.breaks)
 		os.Exit(2)
 	}
 	o.faults = strings.Split(*faults, ",")
 	if class, unknown := o.unknownFault(); unknown {
-		fmt.Fprintf(os.Stderr, "chaos: there are no faults of class %q\n", class)
+		fmt.Fprintf(os.Stderr, "chaos: there are no faults of class %q; the classes are %s\n", class, strings.Join(o.allFaults(), ", "))
 		os.Exit(2)
 	}
 	if !testbed.Isolated() {
@@ -92,16 +98,17 @@ func main() {
 
 // options are the command line.
 type options struct {
-	duration, every time.Duration
-	ttl             time.Duration
-	faults          []string
-	seed            uint64
-	rate, pairs     int
-	json            bool
-	report, db      string
-	breaks          string
-	namespaces      bool
-	keep, explain   bool
+	duration, every    time.Duration
+	ttl                time.Duration
+	faults             []string
+	seed               uint64
+	rate, pairs        int
+	json               bool
+	report, db         string
+	breaks             string
+	namespaces         bool
+	keep, explain      bool
+	letters, syncLater bool
 }
 
 // run is one run: build, start, torment, check, report.
@@ -118,7 +125,7 @@ func run(o options) (*Summary, error) {
 		}
 		_ = os.RemoveAll(dir)
 	}()
-	ctx, cancel := context.WithTimeout(context.Background(), o.duration+8*time.Minute)
+	ctx, cancel := context.WithTimeout(context.Background(), o.duration+15*time.Minute)
 	defer cancel()
 	bin := filepath.Join(dir, "server")
 	if err := build(ctx, dir, bin, o.breaks); err != nil {
@@ -134,6 +141,12 @@ func run(o options) (*Summary, error) {
 		return nil, err
 	}
 	w := newWorkload(c, o)
+	if o.letters {
+		if err := w.grow(ctx); err != nil {
+			keep = true
+			return nil, err
+		}
+	}
 	w.run(ctx, o)
 	sum := w.check()
 	keep = keep || len(sum.Violations) > 0

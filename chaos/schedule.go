@@ -40,6 +40,11 @@ var (
 	}
 	diskFaults  = []string{"fsync-slow", "fsync-hang", "fsync-error"} // F6
 	powerFaults = []string{"power-cut", "power-cut-all"}              // F7
+	// letterFaults are the classes of a run with -letters. None of them may lose a durable message.
+	letterFaults = []string{
+		"kill", "kill-leader", "kill-all", "stop-three-ttl", "isolate", "one-way-out", "one-way-in",
+		"drain", "replace-voter", "wipe-queue", "power-cut", "power-cut-all",
+	}
 	// pairable are classes of which two may be injected at the same time,
 	// whatever nodes they hit.
 	pairable = []string{
@@ -71,7 +76,7 @@ func (o options) unknownFault() (class string, unknown bool) {
 	if o.faults[0] == "all" {
 		return "", false
 	}
-	all := options{faults: []string{"all"}}.asked()
+	all := o.allFaults()
 	for _, class := range o.faults {
 		if !slices.Contains(all, class) {
 			return class, true
@@ -83,6 +88,9 @@ func (o options) unknownFault() (class string, unknown bool) {
 // possible is what can be injected here.
 func (o options) possible() []string {
 	list := slices.Clone(processFaults)
+	if o.letters {
+		list = append(list, "wipe-queue")
+	}
 	if !o.namespaces {
 		return list
 	}
@@ -96,10 +104,18 @@ func (o options) possible() []string {
 	return list
 }
 
+// allFaults are the classes that -faults may name.
+func (o options) allFaults() []string {
+	if o.letters {
+		return letterFaults
+	}
+	return slices.Concat(processFaults, networkFaults, diskFaults, powerFaults)
+}
+
 // asked are the classes that the run should have.
 func (o options) asked() []string {
 	if o.faults[0] == "all" {
-		return slices.Concat(processFaults, networkFaults, diskFaults, powerFaults)
+		return o.allFaults()
 	}
 	return o.faults
 }
@@ -175,6 +191,9 @@ func (w *workload) injectAll(ctx context.Context, list []*fault, rng *rand.Rand)
 		w.c.revive(ctx, j)
 	}
 	w.recover(context.WithoutCancel(ctx), what)
+	if w.o.letters {
+		w.violate(w.c.awaitQueue(context.WithoutCancel(ctx), what))
+	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, f := range list {

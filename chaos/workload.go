@@ -63,17 +63,18 @@ type workload struct {
 	avoid    [nodes]atomic.Int64
 	leaving  [nodes]atomic.Bool // told to stop, and not ready again; see pick
 
-	slots  [slots]slotLog
-	claims claimLog
-	checks chan *history
-	bank   bankLog
-	ids    idLog
-	shelf  shelfLog
-	desk   deskLog
-	guest  guestLog
-	held   []Held
-	rested time.Duration // until all held no more than at the start
-	quorum quorumLog
+	slots   [slots]slotLog
+	claims  claimLog
+	checks  chan *history
+	bank    bankLog
+	letters letterLog
+	ids     idLog
+	shelf   shelfLog
+	desk    deskLog
+	guest   guestLog
+	held    []Held
+	rested  time.Duration // until all held no more than at the start
+	quorum  quorumLog
 
 	mu        sync.Mutex
 	faults    []fault
@@ -116,6 +117,9 @@ func (w *workload) run(ctx context.Context, o options) {
 		users.Go(func() { w.runSlot(work, last, i) })
 	}
 	users.Go(func() { w.runBank(work, last) })
+	if o.letters {
+		users.Go(func() { w.runClerks(work, last) })
+	}
 	if o.db == "postgres" {
 		users.Go(func() { w.watchTotal(work) })
 	}
@@ -152,6 +156,9 @@ func (w *workload) run(ctx context.Context, o options) {
 	w.verify(ctx)
 	w.verifyShelves(ctx)
 	w.verifyBank(ctx)
+	if o.letters {
+		w.verifyLetters(ctx)
+	}
 	w.atEnd(ctx)
 	unwatch()
 	dead()

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package main
+package letters
 
 import (
 	"context"

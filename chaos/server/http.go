@@ -17,9 +17,8 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// routes is what clients and the driver may ask for.
-func routes(n *troupe.Node, ids *troupe.IDSource) http.Handler {
-	mux := http.NewServeMux()
+// addRoutes adds what clients and the driver may ask for.
+func addRoutes(mux *http.ServeMux, n *troupe.Node, ids *troupe.IDSource) {
 	mux.Handle("GET /health", n.HealthHandler())
 	mux.Handle("/admin/", http.StripPrefix("/admin", admin.Of(n)))
 	mux.HandleFunc("POST /id", func(w http.ResponseWriter, _ *http.Request) {
@@ -82,7 +81,6 @@ func routes(n *troupe.Node, ids *troupe.IDSource) http.Handler {
 	mux.HandleFunc("POST /remove/{name}", func(w http.ResponseWriter, r *http.Request) {
 		reply(w, nil, n.RemoveMember(r.Context(), r.PathValue("name")))
 	})
-	return mux
 }
 
 func number(r *http.Request, name string) int64 {

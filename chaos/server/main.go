@@ -30,6 +30,8 @@ func main() {
 	flag.BoolVar(&o.late, "late", false, "join a cluster that exists, as a voter too")
 	flag.BoolVar(&o.dev, "dev", false, "plaintext on loopback")
 	flag.BoolVar(&o.second, "second", false, "be a second process with the same identity, on other addresses")
+	flag.BoolVar(&o.letters, "letters", false, "run the queue and the actors of package letters")
+	flag.BoolVar(&o.syncLater, "sync-later", false, "set mq.Config.SyncLater")
 	flag.DurationVar(&o.ttl, "ttl", 2*time.Second, "session lease")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
@@ -48,6 +50,6 @@ func main() {
 // options are the command line.
 type options struct {
 	name, dir, data, record, listen, http, gate, db, voters string
-	voter, late, dev, second                                bool
+	voter, late, dev, second, letters, syncLater            bool
 	ttl                                                     time.Duration
 }

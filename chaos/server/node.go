@@ -10,14 +10,17 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/chaos/bank"
+	"github.com/troupe-go/troupe/chaos/letters"
 	"github.com/troupe-go/troupe/console"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/mq"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/postgres"
 	"github.com/troupe-go/troupe/transport"
@@ -73,6 +76,15 @@ func runNode(ctx context.Context, o options) error {
 	if err != nil {
 		return err
 	}
+	mux := http.NewServeMux()
+	stopQueue := func(context.Context) error { return nil }
+	if o.letters {
+		queue, err := joinQueue(n, mux, o, cc.Credentials)
+		if err != nil {
+			return err
+		}
+		stopQueue = queue.Stop
+	}
 	if err := n.Start(ctx); err != nil {
 		return err
 	}
@@ -84,10 +96,11 @@ func runNode(ctx context.Context, o options) error {
 	if err != nil {
 		return errors.Join(err, n.Stop(ctx))
 	}
-	err = serve(ctx, o.http, routes(n, ids))
+	addRoutes(mux, n, ids)
+	err = serve(ctx, o.http, mux)
 	last, cancel := context.WithTimeout(context.Background(), 15*time.Second)
 	defer cancel()
-	return errors.Join(err, door.close(last), n.Stop(last), db.Close(last))
+	return errors.Join(err, door.close(last), n.Stop(last), stopQueue(last), db.Close(last))
 }
 
 // cluster is what the command line says about the cluster.
@@ -122,6 +135,9 @@ const dbLimit = 20 * time.Second
 
 func openDB(ctx context.Context, o options, log *slog.Logger, r *record) (*orm.DB, error) {
 	cfg := orm.Config{Types: documents(), Logger: log, SaveTimeout: 3 * time.Second}
+	if o.letters {
+		cfg.Types = slices.Concat(cfg.Types, mq.Documents(), letters.Documents())
+	}
 	if !isPostgres(o.db) {
 		return orm.Open(ctx, &remoteDB{url: "http://" + o.db, record: r}, cfg)
 	}
