@@ -8,11 +8,13 @@ import (
 	"testing"
 
 	"github.com/troupe-go/troupe/bench/compare"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // TestCasesRun runs every contender of this program with little work: the
 // checksums of the cases prove that nothing is lost or done twice.
 func TestCasesRun(t *testing.T) {
+	testlevel.Long(t, "starts processes")
 	for _, c := range All(Plain()...) {
 		if c.Name == "timer/periodic" || c.Long {
 			continue // takes seconds; `compare -smoke` runs it
@@ -31,6 +33,7 @@ func TestCasesRun(t *testing.T) {
 // TestComparisonsRun does the same for the long cases that compare frameworks. They need no server, and most
 // of their time is spent waiting for the start of a cluster.
 func TestComparisonsRun(t *testing.T) {
+	testlevel.Long(t, "starts processes")
 	for _, c := range append(savinaCases(Plain()), remoteCases(Plain())...) {
 		for _, who := range c.Contenders {
 			if who.New != nil {
