@@ -159,7 +159,7 @@ func testDeploys(t *testing.T, program, database string, s scenario) {
 	group := proctest.ForTest(t)
 	r := &run{
 		t: t, group: group, platform: hosting.NewPlatform(group, program, database),
-		random: rand.New(rand.NewPCG(*seed, 0)), checked: map[string]int{},
+		random: rand.New(rand.NewPCG(*seed, 0)),
 	}
 	r.flags = func(i *hosting.Instance) []string {
 		return []string{fmt.Sprint("-admit-all=", s.admitsAll), "-id-file", r.idFile(i)}
@@ -231,9 +231,6 @@ type run struct {
 	instances []*hosting.Instance
 	serving   *hosting.Instance // has the traffic
 	killed    []int64           // process IDs
-	checked   map[string]int    // bytes of each log that checkLogs has read
-	// expectedError matches the lines that checkLogs ignores. It may be nil.
-	expectedError *regexp.Regexp
 }
 
 // start starts an instance on the disk of an earlier one, or on an empty disk.
@@ -292,24 +289,18 @@ var setupWarning = regexp.MustCompile(`WARN ((account|mail): players cannot conf
 // checkLogs reads the lines that were logged since its last call.
 func (r *run) checkLogs(during string, errorsAllowed bool) {
 	for _, i := range r.instances {
-		log := r.group.Log(i.Name)
-		log = log[:strings.LastIndex(log, "\n")+1]
-		for line := range strings.Lines(log[r.checked[i.Name]:]) {
-			if r.expectedError != nil && r.expectedError.MatchString(line) {
-				continue
+		for _, line := range r.group.TakeLines(i.Name) {
+			if strings.Contains(line, "no free connection") {
+				r.t.Errorf("a process has met the database's connection limit during %s: %s", during, line)
 			}
 			isError := strings.Contains(line, " ERROR ")
-			if strings.Contains(line, "no free connection") {
-				r.t.Errorf("%s has met the database's connection limit during %s: %s", i.Name, during, line)
-			}
 			isWarning := strings.Contains(line, " WARN ") && !setupWarning.MatchString(line)
 			if isError && !errorsAllowed {
-				r.t.Errorf("%s has logged an error during %s: %s", i.Name, during, line)
+				r.t.Errorf("a process has logged an error during %s: %s", during, line)
 			} else if isError || isWarning {
-				r.t.Logf("%s: %s", i.Name, line)
+				r.t.Log(line)
 			}
 		}
-		r.checked[i.Name] = len(log)
 	}
 }
 

@@ -63,7 +63,7 @@ func kindNamed(t *testing.T, name string) kind {
 
 func testMatches(t *testing.T, program, database string, deploys ...kind) {
 	group := proctest.ForTest(t)
-	r := &run{t: t, group: group, platform: hosting.NewPlatform(group, program, database), random: rand.New(rand.NewPCG(*seed, 0)), checked: map[string]int{}}
+	r := &run{t: t, group: group, platform: hosting.NewPlatform(group, program, database), random: rand.New(rand.NewPCG(*seed, 0))}
 	r.flags = func(i *hosting.Instance) []string { return []string{"-tick-file", r.tickFile(i)} }
 	t.Cleanup(r.platform.Close)
 	r.route(r.start(""))

@@ -35,8 +35,8 @@ type rival struct {
 	lastError error
 }
 
-// rivalCounts has the confirmed actions, and the scores that were refused with orm.ErrNewer.
-type rivalCounts struct{ trades, seats, scores, refusals int }
+// rivalCounts has the confirmed actions.
+type rivalCounts struct{ trades, seats, scores int }
 
 func startRivals(t *testing.T, url string) (all []*rival, stop func()) {
 	ctx, cancel := context.WithCancel(t.Context())
@@ -65,9 +65,9 @@ func startRivals(t *testing.T, url string) (all []*rival, stop func()) {
 }
 
 func (r *rival) request(ctx context.Context, action string, result any) error {
-	body, err := proctest.Request(ctx, http.MethodPost, r.addr+"/rivals/"+r.name+"/"+action)
+	err := proctest.RequestJSON(ctx, http.MethodPost, r.addr+"/rivals/"+r.name+"/"+action, result)
 	if err == nil {
-		return json.Unmarshal(body, result)
+		return nil
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -110,15 +110,13 @@ func (r *rival) score(ctx context.Context) {
 	before, _ := r.progress()
 	var entry struct{ Score int }
 	err := r.request(ctx, fmt.Sprint("score?id=", before.scores), &entry)
+	if err != nil {
+		return
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	switch {
-	case err == nil:
-		r.counts.scores++
-		assert.Equal(r.t, r.counts.scores, entry.Score, "the points of %s", r.name)
-	case strings.Contains(err.Error(), newerVersion):
-		r.counts.refusals++
-	}
+	r.counts.scores++
+	assert.Equal(r.t, r.counts.scores, entry.Score, "the points of %s", r.name)
 }
 
 // storedRival is a rival's document.

@@ -9,183 +9,131 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
-	"regexp"
-	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/internal/proctest"
 	"github.com/troupe-go/troupe/internal/proctest/hosting"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
-var release = flag.String("release", "", "the `commit` or tag from which TestUpgrade upgrades")
+var release = flag.String("release", "4c534c84", "the `commit` or tag from which TestUpgrade upgrades")
 
-const (
-	// firstBoardFormat is the release that refuses a leaderboard after a later one has hosted it without a hold.
-	firstBoardFormat = "3cb83bd7"
-	// newerVersion is a part of the text of orm.ErrNewer.
-	newerVersion = "newer version"
-)
-
-// TestUpgrade builds the starter of a release with that release's library. Under load, it upgrades to
-// the working tree, rolls back, and upgrades again.
+// TestUpgrade builds the starter of a release with that release's library. Under load, it stops all
+// processes, and starts those of the working tree on the same data.
 func TestUpgrade(t *testing.T) {
-	if *release == "" {
-		t.Skip("needs -release, which make upgrade passes")
-	}
+	testlevel.Long(t, "builds two versions of the library")
 	old := buildRelease(t, *release)
 	current, err := hosting.BuildStarter(t.Context(), t.TempDir())
 	require.NoError(t, err)
-	t.Run("three nodes", func(t *testing.T) { upgradeCluster(newUpgrade(t, old, current, proctest.Postgres(t, ""))) })
-	t.Run("standalone on postgres", func(t *testing.T) {
-		u := newUpgrade(t, old, current, proctest.Postgres(t, ""))
-		upgradeStandalone(u, func() { kindNamed(t, "traffic moves, SIGTERM follows").deploy(u.run, time.Second) })
-	})
-	t.Run("standalone on its disk", func(t *testing.T) {
-		u := newUpgrade(t, old, current, "")
-		upgradeStandalone(u, func() {
-			u.terminate(u.serving)
-			u.route(u.start(u.serving.Disk))
-		})
+	standalone := func(t *testing.T, database string) {
+		u := startRelease(t, old, database, "n1")
+		u.replaceAll(current)
+		u.audit()
+	}
+	t.Run("standalone on its disk", func(t *testing.T) { standalone(t, "") })
+	t.Run("standalone on postgres", func(t *testing.T) { standalone(t, proctest.Postgres(t, "")) })
+	t.Run("three nodes", func(t *testing.T) {
+		u := startRelease(t, old, proctest.Postgres(t, ""), "n1", "n2", "n3")
+		u.expectRefusal(current)
+		u.replaceAll(current)
+		u.expectRefusal(old)
+		u.audit()
 	})
 }
 
 func buildRelease(t *testing.T, commit string) (program string) {
+	repository, err := filepath.Abs("../..")
+	require.NoError(t, err)
 	root, err := filepath.EvalSymlinks(t.TempDir()) // the go command matches the paths of an overlay literally
 	require.NoError(t, err)
 	archive := filepath.Join(t.TempDir(), "release.tar")
-	runCommand(t, "git", "-C", "../..", "archive", "-o", archive, commit)
-	runCommand(t, "tar", "-C", root, "-xf", archive)
-	added, err := filepath.Abs("testdata")
-	require.NoError(t, err)
-	program, err = buildStarter(t.Context(), t.TempDir(), root, added)
+	proctest.Output(t, exec.Command("git", "-C", repository, "archive", "-o", archive, commit))
+	proctest.Output(t, exec.Command("tar", "-C", root, "-xf", archive))
+	program, err = hosting.BuildStarterOf(t.Context(), t.TempDir(), root, repository)
 	require.NoError(t, err)
 	return program
 }
 
-func runCommand(t *testing.T, program string, args ...string) {
-	output, err := exec.CommandContext(t.Context(), program, args...).CombinedOutput()
-	require.NoError(t, err, "%s %q: %s", program, args, output)
-}
-
-// A phase replaces all processes with one program.
-type phase struct {
-	name, program string
-	refusesBoards bool
-}
-
-// upgrade is the state of the test for one deployment.
+// upgrade is the state of the test for one deployment. All traffic goes to its first node.
 type upgrade struct {
 	*run
-	phases                  []phase
+	nodes                   *proctest.Cluster
+	program                 string // of the nodes that start next
 	players                 []*player
 	rivals                  []*rival
 	stopPlayers, stopRivals func()
 }
 
-func newUpgrade(t *testing.T, old, current, database string) *upgrade {
+// startRelease starts the nodes and the load.
+func startRelease(t *testing.T, program, database string, names ...string) *upgrade {
 	group := proctest.ForTest(t)
-	r := &run{t: t, group: group, platform: hosting.NewPlatform(group, old, database), checked: map[string]int{}}
-	r.platform.Env = []string{"DEPLOYS_RIVALS=1"}
-	r.flags = func(i *hosting.Instance) []string { return []string{"-admit-all", "-http", i.Addr()} }
-	t.Cleanup(r.platform.Close)
-	return &upgrade{run: r, phases: []phase{
-		{name: "the upgrade", program: current},
-		{name: "the rollback", program: old, refusesBoards: strings.HasPrefix(*release, firstBoardFormat)},
-		{name: "the second upgrade", program: current},
-	}}
-}
-
-func upgradeStandalone(u *upgrade, deploy func()) {
-	u.route(u.start(""))
-	u.startLoad()
-	for _, p := range u.phases {
-		u.begin(p)
-		deploy()
-		u.finish(p)
+	u := &upgrade{
+		run:   &run{t: t, group: group, platform: hosting.NewPlatform(group, program, database)},
+		nodes: proctest.NewCluster(t, group, names...), program: program,
 	}
-	u.audit()
-}
-
-// upgradeCluster follows "Rolling upgrades" in docs/operate/rolling-upgrade.md.
-func upgradeCluster(u *upgrade) {
-	const nodes, queuePorts = 3, 200 // the queue listens at offsets from the node's port
-	t, firstPort := u.t, proctest.ReservePorts(u.t, queuePorts+nodes)
-	var peers []string
-	for n := range nodes {
-		i := &hosting.Instance{Name: fmt.Sprint("n", n+1), Port: proctest.ReservePorts(t, 1)}
-		u.instances = append(u.instances, i)
-		peers = append(peers, i.Name+"="+proctest.Addr(firstPort+n))
+	t.Cleanup(u.platform.Close)
+	u.nodes.Database = database
+	u.nodes.GameFlags = func(string) []string { return []string{"-admit-all", "-any-gate"} }
+	u.nodes.Program = func(args ...string) *exec.Cmd {
+		cmd := exec.Command(u.program, args...)
+		cmd.Env = []string{"DEPLOYS_RIVALS=1", "PUBLIC_URL=" + u.platform.URL()}
+		return cmd
 	}
-	socket := func(i *hosting.Instance) string { return filepath.Join(u.group.Dir, i.Name+".sock") }
-	launch := func(i *hosting.Instance) {
-		flags := append(u.flags(i), "-name", i.Name, "-peers", strings.Join(peers, ","), "-any-gate", "-admin-socket", socket(i))
-		require.NoError(t, u.platform.launch(i, flags...))
+	for _, name := range names {
+		u.instances = append(u.instances, &hosting.Instance{Name: name, Port: int(u.nodes.Addrs[name].Port()) + proctest.PlayerPort})
 	}
-	operate := func(args ...string) { runCommand(t, u.platform.Program, append(args, "-to", socket(u.serving))...) }
-	admit := func(i *hosting.Instance) {
-		require.NoError(t, u.group.AwaitReady(t.Context(), i.Name, waitLimit, i.Addr()))
-		u.route(i)
-		operate("check-restart")
-	}
-
-	for _, i := range u.instances {
-		launch(i)
-	}
-	for _, i := range u.instances {
-		admit(i)
-	}
-	u.startLoad()
-	operate("upgrade", "hold", "-why", "test")
-	for _, p := range u.phases {
-		p.refusesBoards = false // the hold keeps their format
-		u.begin(p)
-		for _, i := range u.instances { // the traffic is at the node before i
-			u.terminate(i)
-			launch(i)
-			admit(i)
-			u.awaitLoad(scored)
-		}
-		u.finish(p)
-	}
-	operate("upgrade", "confirm", "-why", "test")
-	u.awaitLoad(scored)
-	u.audit()
-}
-
-func (u *upgrade) startLoad() {
-	u.players, u.stopPlayers = startPlayers(u.t, u.platform.URL(), *seed, nearDatabase())
+	u.route(u.instances[0])
+	u.up(names...)
+	u.players, u.stopPlayers = startPlayers(t, u.platform.URL(), *seed, nearDatabase())
 	u.steady = u.players[:steadyPlayers]
-	u.rivals, u.stopRivals = startRivals(u.t, u.platform.URL())
-	u.finish(phase{name: "the first start"})
+	u.rivals, u.stopRivals = startRivals(t, u.platform.URL())
+	u.awaitLoad()
+	u.checkLogs("the first start", false)
+	return u
 }
 
-func (u *upgrade) begin(p phase) {
-	u.t.Logf("%s %s begins", time.Now().Format(time.TimeOnly), p.name)
-	u.platform.Program = p.program
-	if p.refusesBoards {
-		u.expectedError = regexp.MustCompile("troupe_leaderboard.*" + newerVersion)
-	}
+// up starts nodes, and waits until their queue servers have caught up.
+func (u *upgrade) up(names ...string) {
+	u.nodes.Up(names...)
+	u.nodes.Run(u.serving.Name, "check-restart")
 }
 
-func (u *upgrade) finish(p phase) {
-	if p.refusesBoards {
-		u.awaitLoad(refused)
-	} else {
-		u.awaitLoad(scored)
-	}
-	u.checkLogs(p.name, false)
+func (u *upgrade) replaceAll(program string) {
+	u.nodes.Down(u.nodes.Names...)
+	u.program = program
+	u.up(u.nodes.Names...)
+	u.awaitLoad()
+	u.checkLogs("the upgrade", false)
 }
 
-// The conditions need two results, because the first can come from a process that has ended.
-func scored(before, now rivalCounts) bool  { return now.scores >= before.scores+2 }
-func refused(before, now rivalCounts) bool { return now.refusals >= before.refusals+2 }
+// expectRefusal makes the mistake of a rolling upgrade or rollback: it starts the other program on the
+// data of one voter. That voter must then run with its own program again.
+func (u *upgrade) expectRefusal(other string) {
+	const voter = "n3"
+	own := u.program
+	u.nodes.Down(voter)
+	u.checkLogs("the stop of one voter", false)
+
+	u.program = other
+	require.NoError(u.t, u.nodes.Launch(voter))
+	require.Error(u.t, u.nodes.Ready(voter), "the node has joined a cluster of the other release")
+	require.False(u.t, u.nodes.Running(voter), "the refused node does not end")
+	require.False(u.t, u.nodes.Process(voter).State().Success())
+	u.t.Log(u.nodes.TakeLines(voter)) // TODO
+	u.awaitLoad()
+
+	u.program = own
+	u.up(voter)
+	u.awaitLoad()
+	u.checkLogs("the return of the refused voter", false)
+}
 
 // awaitLoad waits until each steady player has received further messages and reminders, and each rival
-// has traded, has been matched, and meets the condition for the leaderboard.
-func (u *upgrade) awaitLoad(board func(before, now rivalCounts) bool) {
+// has traded, has been matched, and has scored. It needs two results of each kind, because the first can
+// come from a process that has ended.
+func (u *upgrade) awaitLoad() {
 	receipts, counts := map[*player]receipt{}, map[*rival]rivalCounts{}
 	for _, p := range u.steady {
 		receipts[p] = p.latestReceipt()
@@ -204,7 +152,7 @@ func (u *upgrade) awaitLoad(board func(before, now rivalCounts) bool) {
 		for r, before := range counts {
 			now, lastError := r.progress()
 			plays := now.trades >= before.trades+2 && now.seats >= before.seats+2
-			if !plays || !board(before, now) {
+			if !plays || now.scores < before.scores+2 {
 				return fmt.Errorf("%s makes no progress: from %+v to %+v; its last error: %w", r.name, before, now, lastError)
 			}
 		}

@@ -23,7 +23,7 @@ const (
 )
 
 func (s *site) startStandby() {
-	_, err := s.StartStandby(context.WithoutCancel(s.t.Context()), testbed.StandbyName)
+	_, err := s.bed.StartStandby(context.WithoutCancel(s.t.Context()), testbed.StandbyName)
 	require.NoError(s.t, err)
 }
 
@@ -49,7 +49,7 @@ func TestFailoverThroughALaggingStandby(t *testing.T) {
 		t.Run(form, func(t *testing.T) {
 			const lag = 15 * time.Second
 			s := newSite(t)
-			s.url = url
+			s.Database = url
 			s.startStandby()
 			s.sql(t, testbed.DatabaseIP(), "ALTER SYSTEM SET synchronous_standby_names = "+testbed.StandbyName, reload)
 			s.start()
@@ -68,7 +68,7 @@ func TestFailoverThroughALaggingStandby(t *testing.T) {
 			s.awaitReady(15 * time.Second)
 			s.awaitRewards(patience)
 			for _, text := range []string{"superseded", "unsaved changes are lost", goneBack} {
-				require.Empty(t, s.logLines(text))
+				require.Empty(t, s.Grep(text, s.Names...))
 			}
 		})
 	}
@@ -82,7 +82,7 @@ func TestLostCommitsAreReported(t *testing.T) {
 	s.playFor(8 * time.Second)
 	s.losePrimary()
 	s.sql(t, testbed.DriverIP(), "SELECT pg_promote()")
-	s.within(patience, func(t *assert.CollectT) { assert.NotEmpty(t, s.logLines(goneBack)) })
+	s.within(patience, func(t *assert.CollectT) { assert.NotEmpty(t, s.Grep(goneBack, s.Names...)) })
 	s.awaitReady(patience)
 }
 
@@ -97,7 +97,7 @@ func TestPathThatDropsLargePackets(t *testing.T) {
 			s.start()
 			drop(s)
 			if direction == "from the database" { // the saves of loaded players have small responses
-				_, err := proctest.Request(t.Context(), "POST", s.addr(sick, 8080)+"/query")
+				_, err := proctest.Request(t.Context(), "POST", s.Addr(name(sick), proctest.PlayerPort)+"/query")
 				require.Error(t, err)
 			}
 			s.within(troupe.DefaultUnsavedLimit+20*time.Second, func(t *assert.CollectT) {

@@ -5,11 +5,7 @@
 package hosts
 
 import (
-	"context"
 	"encoding/json"
-	"net"
-	"net/http"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -27,21 +23,15 @@ func TestHealthyClusterLogsNoWarning(t *testing.T) {
 	s.flags = []string{"-discover", "all:7000"}
 	s.start()
 	s.playFor(25 * time.Second)
-	require.Empty(t, append(s.logLines("level=WARN"), s.logLines("level=ERROR")...))
+	require.Empty(t, s.Grep("level=WARN|level=ERROR", s.Names...))
 }
 
 // reader returns the node that runs the queue's reader.
 func (s *site) reader() int {
-	socket := &http.Transport{DisableKeepAlives: true, DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
-		return new(net.Dialer).DialContext(ctx, "unix", filepath.Join(s.Dir, name(0)+".sock"))
-	}}
-	request, err := http.NewRequestWithContext(s.t.Context(), "GET", "http://localhost/queue/overview", nil)
+	body, err := s.Admin(s.t.Context(), name(0), "/queue/overview")
 	require.NoError(s.t, err)
-	response, err := socket.RoundTrip(request)
-	require.NoError(s.t, err)
-	defer response.Body.Close()
 	var overview mq.Overview
-	require.NoError(s.t, json.NewDecoder(response.Body).Decode(&overview))
+	require.NoError(s.t, json.Unmarshal(body, &overview))
 	for i := range nodes {
 		if strings.HasPrefix(overview.Reader, name(i)) {
 			return i
@@ -68,11 +58,11 @@ func TestQueueServerOfTheReaderIsCutOff(t *testing.T) {
 			s.firewall(cut, "flush ruleset")
 			s.awaitReady(patience)
 			if wantReady {
-				s.within(patience, func(t *assert.CollectT) { assert.NotEmpty(t, s.logLines("returning to this node's server")) })
+				s.within(patience, func(t *assert.CollectT) { assert.NotEmpty(t, s.Grep("returning to this node's server", s.Names...)) })
 			}
 			s.awaitRewards(patience)
-			require.Empty(t, s.logLines("stream settings differ"))
-			require.Empty(t, s.logLines("old copy"))
+			require.Empty(t, s.Grep("stream settings differ", s.Names...))
+			require.Empty(t, s.Grep("old copy", s.Names...))
 		})
 	}
 }
@@ -81,10 +71,10 @@ func TestQueueServerOfTheReaderIsCutOff(t *testing.T) {
 func TestNodesRecoverWhenDNSIsRight(t *testing.T) {
 	s := newSite(t)
 	s.start()
-	s.stop()
-	s.addresses, s.flags = [nodes]int{1, 2, 0}, []string{"-join-timeout", "5m"}
-	for i := range nodes {
-		s.launch(i)
+	s.Down(s.Names...)
+	s.assign([nodes]int{1, 2, 0})
+	for _, name := range s.Names {
+		require.NoError(t, s.Launch(name, "-join-timeout", "5m"))
 	}
 	testbed.Pause(t.Context(), 12*time.Second) // the time for which DNS is outdated
 	s.publish(testbed.DatabaseIP())

@@ -6,16 +6,15 @@ package hosts
 
 import (
 	"context"
-	"encoding/json"
 	"flag"
 	"fmt"
 	"io"
+	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
-	"strings"
-	"syscall"
 	"testing"
 	"time"
 
@@ -53,11 +52,11 @@ const (
 
 // site is a database and three voters. Each node has its own /etc/hosts, which stands for its view of DNS.
 type site struct {
-	*testbed.Bed
+	*proctest.Cluster
+	bed     *testbed.Bed
 	t       *testing.T
 	primary *proctest.Process
-	// url and flags are for the nodes that start next.
-	url   string
+	// flags are for the nodes that start next.
 	flags []string
 	// addresses has the number of each node's IP address.
 	addresses [nodes]int
@@ -73,15 +72,20 @@ func newSite(t *testing.T) *site {
 	require.True(t, testbed.Isolated(), "the kernel allows no network namespaces")
 	dir, err := testbed.TempDir("hosts")
 	require.NoError(t, err)
-	s := &site{t: t, url: testbed.PostgresURLOf("db"), addresses: [nodes]int{0, 1, 2}}
-	s.Bed, err = testbed.New(t.Context(), dir, clusterName)
+	bed, err := testbed.New(t.Context(), dir, clusterName)
 	require.NoError(t, err)
+	s := &site{Cluster: proctest.NewCluster(t, bed.Group, name(0), name(1), name(2)), bed: bed, t: t}
 	t.Cleanup(s.close)
-	s.primary, err = s.StartPostgres(context.WithoutCancel(t.Context()), "primary")
+	s.Database, s.Certs, s.Exec = testbed.PostgresURLOf("db"), dir, s.startOnHost
+	s.GameFlags = func(string) []string { // as in docs/operate/cluster.md
+		return append([]string{"-peers", "n0=n0:7000,n1=n1:7000,n2=n2:7000", "-http", ":7001", "-plain-text", "-admin", ":7002"}, s.flags...)
+	}
+	s.assign([nodes]int{0, 1, 2})
+	s.primary, err = bed.StartPostgres(context.WithoutCancel(t.Context()), "primary")
 	require.NoError(t, err)
 	s.publish(testbed.DatabaseIP())
 	for i := range nodes {
-		require.NoError(t, s.Issue(name(i), "voter"))
+		require.NoError(t, bed.Issue(name(i), "voter"))
 	}
 	return s
 }
@@ -101,7 +105,13 @@ func (s *site) close() {
 
 func name(i int) string { return fmt.Sprint("n", i) }
 
-func (s *site) addr(i, port int) string { return fmt.Sprint(testbed.NodeIP(s.addresses[i]), ":", port) }
+// assign gives the nodes that start next the IP addresses with these numbers.
+func (s *site) assign(addresses [nodes]int) {
+	s.addresses = addresses
+	for i, number := range addresses {
+		s.Addrs[name(i)] = netip.MustParseAddrPort(testbed.NodeIP(number) + ":7000")
+	}
+}
 
 // publish writes the present addresses of the nodes and that of the database. As on Debian, a host's own name
 // is a loopback address. The name all has the addresses of all nodes.
@@ -118,32 +128,23 @@ func (s *site) publish(database string) {
 	}
 }
 
-// launch starts a node with the flags of docs/operate/cluster.md.
-func (s *site) launch(i int) {
-	base := filepath.Join(s.Dir, name(i))
-	game := proctest.Child(append([]string{
-		"-name", name(i), "-peers", "n0=n0:7000,n1=n1:7000,n2=n2:7000", "-certs", s.Dir, "-data", base, "-db", s.url,
-		"-http", ":8080", "-plain-text", "-admin", ":8180", "-admin-socket", base + ".sock",
-	}, s.flags...)...)
+// startOnHost starts a node with its own network and its own /etc/hosts.
+func (s *site) startOnHost(game *exec.Cmd, name string) (*proctest.Process, error) {
 	const withHosts = `mount --bind "$0" /etc/hosts && exec "$@"`
-	cmd := exec.Command("unshare", append([]string{"--mount", "sh", "-c", withHosts, base + ".hosts"}, game.Args...)...)
+	cmd := exec.Command("unshare", append([]string{"--mount", "sh", "-c", withHosts, filepath.Join(s.Dir, name+".hosts")}, game.Args...)...)
 	cmd.Env, cmd.Stdout = game.Env, io.Discard
-	node, err := s.StartNode(cmd, name(i))
-	require.NoError(s.t, err)
-	require.NoError(s.t, s.Connect(s.t.Context(), node, "v"+name(i), s.addresses[i]))
+	node, err := s.bed.StartNode(cmd, name)
+	if err != nil {
+		return nil, err
+	}
+	return node.Process, s.bed.Connect(s.t.Context(), node, "v"+name, s.addresses[slices.Index(s.Names, name)])
 }
 
 // start starts all nodes, and waits until the game works.
 func (s *site) start() {
-	for i := range nodes {
-		s.launch(i)
-	}
+	s.Up(s.Names...)
 	s.awaitReady(patience)
 	s.awaitRewards(patience)
-}
-
-func (s *site) stop() {
-	require.NoError(s.t, s.Shutdown(syscall.SIGTERM, name(0), name(1), name(2)))
 }
 
 func (s *site) within(limit time.Duration, condition func(*assert.CollectT)) {
@@ -154,14 +155,12 @@ func (s *site) within(limit time.Duration, condition func(*assert.CollectT)) {
 func (s *site) get(t require.TestingT, method, target string, into any) {
 	ctx, cancel := context.WithTimeout(s.t.Context(), 2*time.Second)
 	defer cancel()
-	body, err := proctest.Request(ctx, method, target)
-	require.NoError(t, err)
-	require.NoError(t, json.Unmarshal(body, into))
+	require.NoError(t, proctest.RequestJSON(ctx, method, target, into))
 }
 
 // health requires that /health succeeds.
 func (s *site) health(t require.TestingT, i int) (h troupe.Health) {
-	s.get(t, "GET", s.addr(i, 8180)+"/health", &h)
+	s.get(t, "GET", s.Addr(name(i), proctest.AdminPort)+"/health", &h)
 	return h
 }
 
@@ -179,7 +178,7 @@ func (s *site) awaitReady(limit time.Duration) {
 func (s *site) play(t require.TestingT) {
 	for id := range players {
 		var now state
-		s.get(t, "POST", s.addr(0, 8080)+"/play?id="+strconv.Itoa(id), &now)
+		s.get(t, "POST", s.Addr(name(0), proctest.PlayerPort)+"/play?id="+strconv.Itoa(id), &now)
 		assert.Greater(s.t, now.Played, s.played[id].Played, "a confirmed save is lost")
 		assert.Less(s.t, now.Rewarded, now.Played, "a durable message has arrived twice")
 		s.played[id] = now
@@ -228,16 +227,4 @@ func (s *site) sql(t require.TestingT, ip string, statements ...string) (value s
 		}
 	}
 	return value
-}
-
-// logLines returns the lines of all nodes that contain text.
-func (s *site) logLines(text string) (lines []string) {
-	for i := range nodes {
-		for line := range strings.Lines(s.Log(name(i))) {
-			if strings.Contains(line, text) {
-				lines = append(lines, line)
-			}
-		}
-	}
-	return lines
 }

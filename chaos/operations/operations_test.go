@@ -17,17 +17,17 @@ import (
 	"github.com/troupe-go/troupe/internal/loglimit"
 )
 
-var size = flag.Int("nodes", 5, "processes in the tests of restarts, up to 24")
+var size = flag.Int("nodes", 5, "processes in the tests of restarts")
 
 func TestRollingRestartLogsNoWarning(t *testing.T) {
 	f := newFleet(t, *size)
 	f.play()
 	f.takeLog()
-	for i := 1; i <= f.size; i++ {
-		f.stop(i)
+	for _, name := range f.Names {
+		f.Down(name)
 		time.Sleep(2 * time.Second)
-		f.start(i)
-		f.waitPlaying()
+		f.Up(name)
+		f.waitPlaying(f.Names...)
 	}
 	lines := f.takeLog()
 	t.Logf("%d lines", len(lines))
@@ -40,17 +40,13 @@ func TestSimultaneousStopReleasesAllLeases(t *testing.T) {
 	f := newFleet(t, *size)
 	f.play()
 	f.takeLog()
-	var all []int
-	for i := range f.size {
-		all = append(all, i+1)
-	}
-	f.stop(all...)
+	f.Down(f.Names...)
 	stopped := strings.Join(warnings(f.takeLog()), "\n")
 	t.Log(stopped)
 	require.NotContains(t, stopped, "lease")
 	require.NotContains(t, stopped, "without hand-over")
 	begun := time.Now()
-	f.startAll()
+	f.Up(f.Names...)
 	t.Log("the next start took", time.Since(begun))
 	require.NotContains(t, strings.Join(f.takeLog(), "\n"), "node lost")
 }
@@ -59,7 +55,7 @@ func TestSimultaneousStopReleasesAllLeases(t *testing.T) {
 func (f *fleet) expect(findings string, spare int, alerts ...string) {
 	f.t.Helper()
 	f.until(func(c *assert.CollectT) {
-		headlines, n := f.findings(c, 4)
+		headlines, n := f.findings(c, "n4")
 		assert.Regexp(c, "^"+findings+"$", headlines)
 		assert.Equal(c, spare, n)
 		assert.ElementsMatch(c, alerts, f.alerts(c))
@@ -89,37 +85,37 @@ func TestVoters(t *testing.T) {
 	f.expect("", 1)
 	const down = `Voter n3 has been down for .*\n`
 
-	f.stop(3)
+	f.Down("n3")
 	f.expect(down, 0, "TroupeVoterMissing n3")
-	f.start(3)
+	f.Up("n3")
 	f.expect("", 1)
 
-	f.kill(3)
+	require.NoError(t, f.Crash("n3"))
 	f.expect(down, 0, "TroupeVoterMissing n3")
 	f.requireBoundedLog(20 * time.Second)
 
-	f.stop(2)
+	f.Down("n2")
 	time.Sleep(10 * time.Second)
-	for _, i := range []int{1, 5} { // their consoles have not been open
-		headlines, spare := f.findings(t, i)
+	for _, name := range []string{"n1", "n5"} { // their consoles have not been open
+		headlines, spare := f.findings(t, name)
 		require.Regexp(t, "^Quorum lost", headlines)
 		require.Equal(t, -1, spare)
 	}
 	f.expect(`Quorum lost(?s:.*)`, -1, "TroupeNoQuorum", "TroupeVoterMissing n2", "TroupeVoterMissing n3")
 	f.requireBoundedLog(40 * time.Second)
-	f.start(2)
+	f.Up("n2")
 	f.expect(down, 0, "TroupeVoterMissing n3")
 
-	f.command("voters remove n3")
+	f.Run("n1", "voters remove n3 -why test")
 	f.expect(`The cluster has only two voters.\n`, 0, "TroupeTwoVoters")
-	f.command("voters add n6")
+	f.Run("n1", "voters add n6 -why test")
 	f.expect(`Voter n6 has not started.*\n`, 0, "TroupeVoterMissing n6")
-	f.command("voters replace n6 n5")
+	f.Run("n1", "voters replace n6 n5 -why test")
 	f.expect(`Voter n5 runs, but does not vote.\n`, 0, "TroupeVoterMissing n5")
-	f.stop(5)
-	f.start(5)
+	f.Down("n5")
+	f.Up("n5")
 	f.expect("", 1)
-	f.waitPlaying()
+	f.waitPlaying("n1", "n2", "n4", "n5")
 	f.until(func(c *assert.CollectT) { // the queue moves to n5, and logs that
 		f.takeLog()
 		time.Sleep(10 * time.Second)

@@ -61,8 +61,8 @@ func testRestore(t *testing.T, heading, db, restored string, local *strings.Repl
 	commands := blocks(t, "operate/backup.md", heading)
 	require.Len(t, commands, 2)
 	startOn := func(db string) {
-		require.NoError(t, f.launch("n1", "-db", db))
-		require.NoError(t, f.ready("n1"))
+		require.NoError(t, f.Launch("n1", "-db", db))
+		require.NoError(t, f.Ready("n1"))
 	}
 	earn := func(player string) int64 {
 		gold, err := f.dial(player).Earn(t.Context())
@@ -89,7 +89,7 @@ func TestMachine(t *testing.T) {
 	t.Parallel()
 	f := newFleet(t, "n1")
 	local := strings.NewReplacer(
-		"/run/mygame/admin.sock", f.socket("n1"), "/var/lib/mygame", f.data("n1"), "/var/backups/mygame", "backups",
+		"/run/mygame/admin.sock", f.Socket("n1"), "/var/lib/mygame", f.DataDir("n1"), "/var/backups/mygame", "backups",
 		"/usr/local/bin/mygame", "mygame", "2027-01-31-062500", "*")
 	follow := func(guide, heading string) string { return f.run(local.Replace(blocks(t, guide, heading)[0])) }
 	earn := func() int64 {
@@ -98,7 +98,7 @@ func TestMachine(t *testing.T) {
 		return gold
 	}
 
-	require.NoError(t, f.start("n1"))
+	f.Up("n1")
 	require.Contains(t, follow("operate/systemd.md", "Check the server"), "uptime")
 	require.EqualValues(t, 1, earn())
 	follow("operate/systemd.md", "Back up")

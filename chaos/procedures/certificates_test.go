@@ -11,7 +11,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -19,11 +18,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/proctest"
 	"github.com/troupe-go/troupe/transport/certs"
 )
 
 func (f *fleet) healthOf(name string) (h troupe.Health) {
-	r, err := http.Get("http://" + f.host(name) + ":8180/ready")
+	r, err := http.Get("http://" + f.Addr(name, proctest.AdminPort) + "/ready")
 	require.NoError(f.t, err)
 	defer r.Body.Close()
 	require.NoError(f.t, json.NewDecoder(r.Body).Decode(&h))
@@ -34,17 +34,17 @@ func (f *fleet) healthOf(name string) (h troupe.Health) {
 // serving players and the queue.
 func (f *fleet) expire(names ...string) {
 	f.t.Helper()
-	cert, err := os.ReadFile(filepath.Join(f.dir, "ca", "ca.pem"))
+	cert, err := os.ReadFile(filepath.Join(f.Dir, "ca", "ca.pem"))
 	require.NoError(f.t, err)
-	key, err := os.ReadFile(filepath.Join(f.dir, "ca", "ca.key"))
+	key, err := os.ReadFile(filepath.Join(f.Dir, "ca", "ca.key"))
 	require.NoError(f.t, err)
 	ca, err := certs.LoadCA("mygame", cert, key)
 	require.NoError(f.t, err)
 	for _, name := range names {
 		cert, key, err := ca.Issue(name, []string{"voter", "game"}, 30*time.Second) // the node must load it before then
 		require.NoError(f.t, err)
-		require.NoError(f.t, os.WriteFile(filepath.Join(f.dir, "certs", name+".key"), key, 0o600))
-		require.NoError(f.t, os.WriteFile(filepath.Join(f.dir, "certs", name+".pem"), cert, 0o600))
+		require.NoError(f.t, os.WriteFile(filepath.Join(f.Dir, "certs", name+".key"), key, 0o600))
+		require.NoError(f.t, os.WriteFile(filepath.Join(f.Dir, "certs", name+".pem"), cert, 0o600))
 	}
 	for _, name := range names {
 		require.Eventually(f.t, func() bool {
@@ -56,7 +56,7 @@ func (f *fleet) expire(names ...string) {
 }
 
 func (f *fleet) servesQueue(name string) bool {
-	conn, err := net.Dial("tcp", f.host(name)+":7100") // the port of the routes
+	conn, err := net.Dial("tcp", f.Addr(name, proctest.QueueRoutePort))
 	return err == nil && conn.Close() == nil
 }
 
@@ -66,9 +66,9 @@ func (f *fleet) requireOneCluster() {
 	f.awaitVoters(allVoting)
 	require.Eventually(f.t, func() bool {
 		leader := f.healthOf("n1").Leader
-		return !slices.ContainsFunc(f.names, func(name string) bool {
+		return !slices.ContainsFunc(f.Names, func(name string) bool {
 			h := f.healthOf(name)
-			return !h.Ready || h.Leader != leader || h.Members != len(f.names)
+			return !h.Ready || h.Leader != leader || h.Members != len(f.Names)
 		})
 	}, patience, 200*time.Millisecond)
 }
@@ -76,22 +76,22 @@ func (f *fleet) requireOneCluster() {
 func TestExpiredCertificates(t *testing.T) {
 	t.Parallel()
 	f, players := startGame(t, "n1", "n2", "n3", "n4")
-	require.NoError(t, f.start("n4"))
+	f.Up("n4")
 	f.refused("mygame voters add n4 -why test", "lacks the role voter")
 	addr := f.healthOf("n1").Leader
-	leader := f.names[slices.IndexFunc(f.names, func(name string) bool { return strings.HasPrefix(addr, f.host(name)+":") })]
+	leader := f.Names[slices.IndexFunc(f.Names, func(name string) bool { return addr == f.Addr(name, proctest.NodePort) })]
 	require.Eventually(t, func() bool { return f.servesQueue(leader) }, patience, 200*time.Millisecond)
-	require.NotContains(t, f.procs.Log(leader), "DO NOT USE IN PRODUCTION")
+	require.NotContains(t, f.Log(leader), "DO NOT USE IN PRODUCTION")
 
 	f.expire(leader, "n4")
 	t.Log("calls that the failover has failed:", players.settle())
 	f.awaitQueue()
-	require.Contains(t, f.procs.Log(leader), "node certificate expired")
+	require.Contains(t, f.Log(leader), "node certificate expired")
 	f.follow("operate/certificates.md", "Renewing certificates")
 	f.requireOneCluster()
 
 	// When a CA expires, all its certificates do.
-	f.expire(f.names...)
+	f.expire(f.Names...)
 	f.follow("operate/certificates.md", "Replacing the CA")
 	f.requireOneCluster()
 	t.Log("calls that failed without a quorum:", players.settle() != nil)
@@ -105,14 +105,14 @@ func TestReplacingTheCA(t *testing.T) {
 	install := func(name string) {
 		f.run("cp -rT certs certs-" + name)
 		f.signal(syscall.SIGTERM, name)
-		require.NoError(t, f.launch(name, "-certs", "certs-"+name))
+		require.NoError(t, f.Launch(name, "-certs", "certs-"+name))
 	}
 	f.follow("operate/certificates.md", "Creating certificates")
 	f.run("cp -r certs leaked")
-	for _, name := range f.names {
+	for _, name := range f.Names {
 		install(name)
 	}
-	require.NoError(t, f.ready(f.names...))
+	require.NoError(t, f.Ready(f.Names...))
 	f.awaitQueue()
 	players := f.connect(6)
 
@@ -120,9 +120,9 @@ func TestReplacingTheCA(t *testing.T) {
 	require.Len(t, steps, 3)
 	for _, step := range steps {
 		f.run(step)
-		for _, name := range f.names {
+		for _, name := range f.Names {
 			install(name)
-			require.NoError(t, f.ready(name))
+			require.NoError(t, f.Ready(name))
 			f.requireOneCluster()
 		}
 		require.NoError(t, players.settle())
@@ -132,9 +132,9 @@ func TestReplacingTheCA(t *testing.T) {
 	// The holder of an old certificate trusts both CAs, but the cluster refuses it.
 	f.signal(syscall.SIGTERM, "n4")
 	f.run("cat certs/ca.pem >> leaked/ca.pem")
-	require.NoError(t, f.launch("n4", "-certs", "leaked", "-join-timeout", "5s"))
-	require.Error(t, f.ready("n4"))
-	require.Contains(t, f.procs.Log("n1"), "unknown authority")
+	require.NoError(t, f.Launch("n4", "-certs", "leaked", "-join-timeout", "5s"))
+	require.Error(t, f.Ready("n4"))
+	require.Contains(t, f.Log("n1"), "unknown authority")
 	require.NoError(t, players.settle())
 	f.follow("operate/certificates.md", "Renewing certificates")
 }

@@ -18,6 +18,7 @@ import (
 
 	"github.com/troupe-go/troupe/chaos/internal/overlay"
 	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/internal/proctest"
 )
 
 const (
@@ -41,7 +42,7 @@ func startClockFleet(t *testing.T, names ...string) *clockFleet {
 	require.NoError(t, overlay.Build(t.Context(), t.TempDir(), built, ".", nil))
 	t.Parallel() // after the build, which would take the CPU from the nodes of other tests
 	f := &clockFleet{fleet: newFleet(t, names...)}
-	require.NoError(t, os.Rename(built, filepath.Join(f.dir, "bin", "mygame")))
+	require.NoError(t, os.Rename(built, filepath.Join(f.Dir, "bin", "mygame")))
 	f.restartWithClock(0, names...)
 	f.awaitQueue()
 	f.players = f.connect(6)
@@ -56,21 +57,19 @@ func (f *clockFleet) restartWithClock(shift time.Duration, names ...string) {
 	f.signal(syscall.SIGTERM, names...)
 	f.env = append(f.env, fmt.Sprint("CLOCK_SHIFT=", shift)) // the last value counts
 	for _, name := range names {
-		require.NoError(f.t, f.launch(name, "-certs=")) // a clock that is behind would refuse new certificates
+		require.NoError(f.t, f.Launch(name, "-certs=")) // a clock that is behind would refuse new certificates
 	}
-	require.NoError(f.t, f.ready(names...))
+	require.NoError(f.t, f.Ready(names...))
 }
 
 func (f *clockFleet) setClock(shift time.Duration, name string) {
-	r, err := http.Post(fmt.Sprintf("http://%s:8080/clock/%v", f.host(name), shift), "", nil)
+	_, err := proctest.Request(f.t.Context(), http.MethodPost, fmt.Sprint(f.Addr(name, proctest.PlayerPort), "/clock/", shift))
 	require.NoError(f.t, err)
-	require.NoError(f.t, r.Body.Close())
-	require.Equal(f.t, http.StatusOK, r.StatusCode)
 }
 
 // onNewDevice runs actions of an account on a node, until one fails.
 func (f *clockFleet) onNewDevice(node, account string, actions ...string) error {
-	device := &client.Account{URL: "http://" + f.host(node) + ":8080"}
+	device := &client.Account{URL: "http://" + f.Addr(node, proctest.PlayerPort)}
 	for _, action := range actions {
 		if err := device.Do(f.t.Context(), action, client.AccountRequest{Name: account, Password: "a long password"}, nil); err != nil {
 			return err
@@ -116,7 +115,7 @@ func (f *clockFleet) renewReminders() (waiting int) {
 func TestWrongClockOfAVoter(t *testing.T) {
 	f := startClockFleet(t, "n1", "n2", "n3")
 	f.renewReminders()
-	for _, name := range f.names { // one of them reads the queue
+	for _, name := range f.Names { // one of them reads the queue
 		f.setClock(clockError, name)
 		f.requireNothingLost()
 		require.Equal(t, len(f.players.players), f.renewReminders())
@@ -144,7 +143,7 @@ func TestWrongClockOfAStandaloneNode(t *testing.T) {
 	f.awaitAdmin("n1", "/api/cluster", `"rule":"clock-jump"`)
 
 	f.run("mygame clock confirm -why holidays")
-	require.Eventually(t, func() bool { return strings.Count(f.procs.Log("n1"), "account: erased") == len(f.leaving) }, patience, 200*time.Millisecond)
+	require.Eventually(t, func() bool { return strings.Count(f.Log("n1"), "account: erased") == len(f.leaving) }, patience, 200*time.Millisecond)
 	require.Error(t, f.onNewDevice("n1", "before", "signin"))
 	require.NoError(t, f.players.settle())
 }

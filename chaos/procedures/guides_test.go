@@ -24,7 +24,7 @@ const allVoting = "n1 voting, n2 voting, n3 voting"
 func startGame(t *testing.T, names ...string) (*fleet, *crowd) {
 	f := newFleet(t, names...)
 	f.follow("operate/certificates.md", "Creating certificates")
-	require.NoError(t, f.start(names[:3]...))
+	f.Up(names[:3]...)
 	f.awaitVoters(allVoting)
 	f.awaitQueue()
 	return f, f.connect(6)
@@ -40,20 +40,20 @@ func TestChangingVoters(t *testing.T) {
 	f.run("rm certs/n[45].*; mygame certs issue n4 n5 -roles voter,game")
 
 	f.signal(syscall.SIGTERM, "n3")
-	require.NoError(t, os.WriteFile(filepath.Join(f.data("n3"), "raft.db"), make([]byte, 1<<16), 0o600))
-	require.ErrorContains(t, f.start("n3"), "mygame voters replace n3 n3")
+	require.NoError(t, os.WriteFile(filepath.Join(f.DataDir("n3"), "raft.db"), make([]byte, 1<<16), 0o600))
+	require.ErrorContains(t, f.TryUp("n3"), "mygame voters replace n3 n3")
 	f.follow("operate/voters.md", "A voter's data is damaged")
 	f.awaitVoters(allVoting)
 	require.NoError(t, players.settle())
 
 	f.loseDisk("n3")
 	f.awaitVoters("n1 voting, n2 voting, n3 down")
-	require.ErrorContains(t, f.start("n3"), "mygame voters replace n3 n3")
+	require.ErrorContains(t, f.TryUp("n3"), "mygame voters replace n3 n3")
 	t.Log("calls that the crash has failed:", players.settle())
 	begun := time.Now()
 	require.Regexp(t, `n4 +\S+ +voting`, f.follow("operate/voters.md", "Replacing a voter"))
 	t.Log("the replacement took", time.Since(begun))
-	require.Regexp(t, `action completed.* do="voters replace" why="disk lost" detail="n3 n4"`, f.procs.Log("n1"))
+	require.Regexp(t, `action completed.* do="voters replace" why="disk lost" detail="n3 n4"`, f.Log("n1"))
 
 	// The new voter keeps its vote through a restart, the old one gets none, and so any voter can restart.
 	f.run("systemctl restart mygame # on n4\nsystemctl start mygame # on n3\nsystemctl restart mygame # on n2\nsystemctl start mygame # on n5")
@@ -66,7 +66,7 @@ func TestChangingVoters(t *testing.T) {
 	f.awaitVoters("n1 voting, n2 voting, n4 voting, n5 voting")
 	f.run(addAndRemove[1])
 	f.awaitVoters("n1 voting, n2 voting, n4 voting")
-	require.NoError(t, f.start("n5"))
+	f.Up("n5")
 	f.awaitVoters("n1 voting, n2 voting, n4 voting")
 	require.NoError(t, players.settle())
 
@@ -90,7 +90,7 @@ func TestRecoveringAndAdopting(t *testing.T) {
 	f, players := startGame(t, "n1", "n2", "n3", "n4")
 	f.refused("mygame recover $FLAGS # on n1", "the node is running")
 	f.refused("mygame adopt $FLAGS # on n4", "has a quorum")
-	f.refused("mygame dev-copy -db "+f.db, "is writing to the database")
+	f.refused("mygame dev-copy -db "+f.Database, "is writing to the database")
 
 	// n2 loses its disk. n3 is given up too, and comes back later with its old log.
 	f.loseDisk("n2")
@@ -118,22 +118,22 @@ func TestRecoveringAndAdopting(t *testing.T) {
 	f.run("systemctl restart mygame # on n1")
 	require.NoError(t, players.settle())
 
-	f.loseDisk(f.names...)
-	require.NoError(t, f.launch("n1", "-join-timeout", "1s"))
-	require.NoError(t, f.launch("n2", "-join-timeout", "1s"))
-	require.ErrorContains(t, f.ready("n1"), "run the command adopt")
+	f.loseDisk(f.Names...)
+	require.NoError(t, f.Launch("n1", "-join-timeout", "1s"))
+	require.NoError(t, f.Launch("n2", "-join-timeout", "1s"))
+	require.ErrorContains(t, f.Ready("n1"), "run the command adopt")
 	require.Contains(t, f.follow("incidents/recovery.md", "Using a database with a new cluster"), "The generation is 3.")
 	f.awaitVoters(allVoting)
 	t.Log("calls that failed without a cluster:", players.settle() != nil)
 	f.awaitQueue()
 
 	players.stop()
-	f.signal(syscall.SIGTERM, f.names...)
-	copied, dev := proctest.Postgres(t, f.db), newFleet(t, "dev")
+	f.signal(syscall.SIGTERM, f.Names...)
+	copied, dev := proctest.Postgres(t, f.Database), newFleet(t, "dev")
 	lines := strings.Split(strings.ReplaceAll(blocks(t, "operate/staging.md", "Using a cluster's database on a standalone node")[0], "postgres://localhost/copy", copied), "\n")
 	dev.run(lines[0])
-	require.NoError(t, dev.launch("dev", strings.Fields(lines[1])[1:]...))
-	require.NoError(t, dev.ready("dev"))
+	require.NoError(t, dev.Launch("dev", strings.Fields(lines[1])[1:]...))
+	require.NoError(t, dev.Ready("dev"))
 	gold, err := dev.dial("p0").Earn(t.Context())
 	require.NoError(t, err)
 	require.Greater(t, gold, players.players[0].gold.Load())
@@ -143,7 +143,7 @@ func TestRecoveringAndAdopting(t *testing.T) {
 func TestBackingUpTheEmbeddedStore(t *testing.T) {
 	t.Parallel()
 	f := newFleet(t, "n1")
-	require.NoError(t, f.start("n1"))
+	f.Up("n1")
 	players := f.connect(3)
 	before := players.players[0].gold.Load()
 	f.follow("operate/backup.md", "Backing up the database")
@@ -166,7 +166,7 @@ func TestKubernetes(t *testing.T) {
 	f := newFleet(t, "game-0", "game-1", "game-2", "game-3", "game-4")
 	f.follow("operate/kubernetes.md", "Certificates")
 	f.run("kubectl scale statefulset game --replicas=5")
-	require.NoError(t, f.ready(f.names...))
+	require.NoError(t, f.Ready(f.Names...))
 	players := f.connect(6)
 	f.run("touch game.yaml")
 	f.follow("operate/kubernetes.md", "Rolling upgrades")
@@ -182,7 +182,7 @@ func TestKubernetes(t *testing.T) {
 
 	f.loseDisk("game-1", "game-2")
 	require.Contains(t, f.follow("operate/kubernetes.md", "The quorum is lost"), "The generation is 2.")
-	require.NoError(t, f.ready(f.names...))
+	require.NoError(t, f.Ready(f.Names...))
 	f.awaitVoters(voting)
 	t.Log("calls that failed without a quorum:", players.settle() != nil)
 	f.awaitQueue()
@@ -194,7 +194,7 @@ func TestKubernetes(t *testing.T) {
 	interrupted, _, _ := strings.Cut(script, "kubectl logs")
 	f.run(interrupted)
 	f.run(script)
-	require.NoError(t, f.ready(f.names...))
+	require.NoError(t, f.Ready(f.Names...))
 	f.awaitVoters(voting)
 	t.Log("calls that failed without a quorum:", players.settle() != nil)
 	f.awaitQueue()
@@ -220,7 +220,7 @@ systemctl start mygame # on n5`)
 	require.Contains(t, f.run("mygame errors"), "may be lost")
 
 	// The queue's servers were on n1, n4 and n5, of which none remains.
-	f.loseDisk(f.names...)
+	f.loseDisk(f.Names...)
 	f.run(`mygame adopt $FLAGS -yes # on n2
 systemctl start mygame # on n2
 mygame voters remove n1 -why test
@@ -241,10 +241,10 @@ func TestRotatingTheTokenKey(t *testing.T) {
 	require.Len(t, steps, 3)
 	toFile := strings.NewReplacer("`", "", "|", "\n", "SECRET", strings.TrimSpace(f.run("openssl rand -hex 32")))
 	for _, step := range steps {
-		require.NoError(t, os.WriteFile(filepath.Join(f.dir, "keys"), []byte(toFile.Replace(step[1])), 0o600))
-		for _, name := range f.names {
+		require.NoError(t, os.WriteFile(filepath.Join(f.Dir, "keys"), []byte(toFile.Replace(step[1])), 0o600))
+		for _, name := range f.Names {
 			f.signal(syscall.SIGTERM, name)
-			require.NoError(t, f.launch(name, "-token-keys", "keys"))
+			require.NoError(t, f.Launch(name, "-token-keys", "keys"))
 			f.run("mygame check-restart # on " + name)
 		}
 		require.NoError(t, players.settle())

@@ -84,7 +84,7 @@ func (f *fleet) refused(command, want string) {
 func (f *fleet) try(script, answer string) (string, error) {
 	on := []string{f.anyRunning()}
 	if m := machine.FindStringSubmatch(script); m != nil && m[1] == "all nodes" {
-		on = f.names
+		on = f.Names
 	} else if m != nil {
 		on = m[1:]
 	}
@@ -94,8 +94,8 @@ func (f *fleet) try(script, answer string) (string, error) {
 	_, err := keyboard.WriteString(answer + "\r")
 	require.NoError(f.t, err)
 	cmd := exec.Command("bash", "-e", "-c", script)
-	cmd.Dir, cmd.Stdin, cmd.SysProcAttr = f.dir, terminal, &syscall.SysProcAttr{Setsid: true, Setctty: true}
-	cmd.Env = append(slices.Clone(f.env), "TROUPE_TO="+f.socket(on[0]), "FLAGS="+strings.Join(f.flags(on[0]), " "), "MACHINES="+strings.Join(on, " "))
+	cmd.Dir, cmd.Stdin, cmd.SysProcAttr = f.Dir, terminal, &syscall.SysProcAttr{Setsid: true, Setctty: true}
+	cmd.Env = append(slices.Clone(f.env), "TROUPE_TO="+f.Socket(on[0]), "FLAGS="+strings.Join(f.Flags(on[0]), " "), "MACHINES="+strings.Join(on, " "))
 	out, err := cmd.CombinedOutput()
 	return string(out), err
 }
@@ -164,10 +164,10 @@ var (
 
 // scale launches the pods of the StatefulSet, and stops the others.
 func (f *fleet) scale(first, replicas int) (err error) {
-	f.pods = f.names[first : first+replicas]
-	f.signal(syscall.SIGTERM, slices.Concat(f.names[:first], f.names[first+replicas:])...)
+	f.pods = f.Names[first : first+replicas]
+	f.signal(syscall.SIGTERM, slices.Concat(f.Names[:first], f.Names[first+replicas:])...)
 	for _, name := range f.pods {
-		err = errors.Join(err, f.launch(name))
+		err = errors.Join(err, f.Launch(name))
 	}
 	return err
 }
@@ -184,17 +184,15 @@ func (f *fleet) manage(call managerCall) (out []byte, err error) {
 		f.signal(syscall.SIGTERM, call.Machines...)
 		fallthrough
 	case is("systemctl start mygame"):
-		err = f.start(call.Machines...)
+		err = f.TryUp(call.Machines...)
 	case is("kubectl exec ") && call.Args[4] == "mygame":
-		cmd := f.command(call.Args[5:]...)
-		cmd.Env = append(slices.Clone(f.env), "TROUPE_TO="+f.socket(call.Args[2]))
-		return cmd.CombinedOutput()
+		return f.On(call.Args[2], f.command(call.Args[5:]...)).CombinedOutput()
 	case is("kubectl delete pvc data-"):
-		err = os.RemoveAll(f.data(strings.TrimPrefix(call.Args[3], "data-")))
+		err = os.RemoveAll(f.DataDir(strings.TrimPrefix(call.Args[3], "data-")))
 	case is("kubectl delete pod "):
 		f.signal(syscall.SIGTERM, last)
 		if slices.Contains(f.pods, last) {
-			err = f.launch(last)
+			err = f.Launch(last)
 		}
 	case is("kubectl scale statefulset game "):
 		replicas, err := strconv.Atoi(strings.TrimPrefix(last, "--replicas="))
@@ -211,15 +209,17 @@ func (f *fleet) manage(call managerCall) (out []byte, err error) {
 	case is("kubectl get statefulset game -o jsonpath={.spec.replicas}"):
 		return fmt.Append(nil, len(f.pods)), nil
 	case is("kubectl wait --for=condition=Ready "):
-		err = f.ready(call.Args[5:]...)
+		err = f.Ready(call.Args[5:]...)
 	case is("kubectl patch --local "):
 		return []byte(last), nil
 	case is("kubectl create -f -"): // a pod with the volume and the arguments that the patch adds
-		args := f.flags(claimedVolume.FindStringSubmatch(call.Input)[1])
+		args := f.Flags(claimedVolume.FindStringSubmatch(call.Input)[1])
 		for _, m := range addedArgument.FindAllStringSubmatch(call.Input, -1) {
 			args = append(args, m[1])
 		}
-		return f.command(args...).CombinedOutput()
+		cmd := f.command(args...)
+		cmd.Dir = f.Dir
+		return cmd.CombinedOutput()
 	case is("kubectl create secret ", "kubectl apply ", "kubectl wait ", "kubectl delete node ", "kubectl get statefulset ", "kubectl logs "):
 	default:
 		err = fmt.Errorf("the test does not know %q", line)

@@ -20,6 +20,7 @@ import (
 	"github.com/troupe-go/troupe/chaos/procedures/bots"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/internal/proctest"
 )
 
 // crowd is a group of connected players who earn gold without a pause. The test fails as soon as
@@ -42,8 +43,8 @@ func (f *fleet) dial(name string) bots.PlayerClient {
 	ctx, cancel := context.WithTimeout(f.t.Context(), patience)
 	defer cancel()
 	c, err := client.Dial(ctx, client.Config{BackoffMax: time.Second, CallTimeout: 30 * time.Second, Login: func(ctx context.Context) (ticket client.Ticket, err error) {
-		for _, node := range f.names {
-			if ticket, err = login(ctx, "http://"+f.host(node)+":8080/login?player="+name); err == nil {
+		for _, node := range f.Names {
+			if ticket, err = login(ctx, "http://"+f.Addr(node, proctest.PlayerPort)+"/login?player="+name); err == nil {
 				break
 			}
 		}

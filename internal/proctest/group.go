@@ -1,22 +1,20 @@
 // SPDX-License-Identifier: MIT
 
 // Package proctest runs real processes for tests and for the commands in chaos and bench. It builds, starts,
-// signals and stops them, keeps their logs, and provides ports and databases. Package testbed adds network
-// namespaces and disks, and package hosting imitates a hosting platform.
+// signals and stops them, keeps their logs, and provides ports, certificates and databases. A Cluster launches
+// the nodes of a game for a test. Package testbed adds network namespaces and disks, and package hosting
+// imitates a hosting platform.
 package proctest
 
 import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
 	"net/http"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -31,11 +29,12 @@ type Group struct {
 
 	mu      sync.Mutex
 	started map[string][]*Process // by name, the newest last
+	taken   map[string]int        // the bytes of each log that TakeLines has returned
 }
 
 // NewGroup returns a group without processes. dir must exist.
 func NewGroup(dir string) *Group {
-	return &Group{Dir: dir, started: make(map[string][]*Process)}
+	return &Group{Dir: dir, started: make(map[string][]*Process), taken: make(map[string]int)}
 }
 
 // ForTest returns a group that is closed when the test ends. A failed test prints the end of each log.
@@ -154,24 +153,6 @@ func (g *Group) names() []string {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return slices.Sorted(maps.Keys(g.started))
-}
-
-// LogPath returns the file of the log of name.
-func (g *Group) LogPath(name string) string { return filepath.Join(g.Dir, name+".log") }
-
-// Log returns the output of all processes of name so far. If the file is unreadable, Log returns the error's text.
-func (g *Group) Log(name string) string {
-	text, err := os.ReadFile(g.LogPath(name))
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err.Error()
-	}
-	return string(text)
-}
-
-// Tail returns the last lines of Log.
-func (g *Group) Tail(name string, lines int) string {
-	all := strings.Split(strings.TrimSpace(g.Log(name)), "\n")
-	return strings.Join(all[max(len(all)-lines, 0):], "\n")
 }
 
 // Await repeats check until it returns nil. It fails after limit, or as soon as the process of name has ended.

@@ -6,6 +6,7 @@ package proctest
 
 import (
 	"io"
+	"os"
 	"os/exec"
 	"syscall"
 	"testing"
@@ -57,4 +58,14 @@ func TestCloseKillsAllProcessesOfAName(t *testing.T) {
 	g.Close()
 	require.NotNil(t, first.State())
 	require.NotNil(t, second.State())
+}
+
+func TestLinesOfLogs(t *testing.T) {
+	g := ForTest(t)
+	require.NoError(t, os.WriteFile(g.LogPath("n1"), []byte("one\ntw"), 0o600))
+	require.Equal(t, []string{"n1 one"}, g.TakeLines("n1", "n2"))
+	require.NoError(t, os.WriteFile(g.LogPath("n1"), []byte("one\ntwo\n"), 0o600))
+	require.Equal(t, []string{"n1 two"}, g.TakeLines("n1"))
+	require.Empty(t, g.TakeLines("n1"))
+	require.Equal(t, []string{"n1 one"}, g.Grep("^o", "n1", "n2"))
 }

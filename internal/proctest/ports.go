@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net"
+	"slices"
 	"testing"
 )
 
@@ -16,7 +17,20 @@ import (
 // while a server starts or restarts. The UDP ports with the same numbers are not available.
 func ReservePorts(t testing.TB, count int) int {
 	t.Helper()
-	first, locks, err := findPorts(count)
+	return reserve(t, consecutive(count))
+}
+
+func consecutive(count int) (offsets []int) {
+	for offset := range count {
+		offsets = append(offsets, offset)
+	}
+	return offsets
+}
+
+// reserve is ReservePorts for the ports at these offsets from the result.
+func reserve(t testing.TB, offsets []int) int {
+	t.Helper()
+	first, locks, err := findPorts(offsets)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -31,7 +45,7 @@ func ReservePorts(t testing.TB, count int) int {
 
 // FreePorts is ReservePorts without the reservation, for callers that have no testing.TB.
 func FreePorts(count int) (first int, err error) {
-	first, locks, err := findPorts(count)
+	first, locks, err := findPorts(consecutive(count))
 	if err != nil {
 		return 0, err
 	}
@@ -52,22 +66,23 @@ func (locks portLocks) release() (err error) {
 	return err
 }
 
-func findPorts(count int) (first int, locks portLocks, err error) {
+func findPorts(offsets []int) (first int, locks portLocks, err error) {
 	const lowest, highest = 10_000, 20_000 // the examples and benchmarks choose ports from 20,000 to 30,000
 	for range 1000 {
-		first = lowest + rand.N(highest-lowest-count)
-		locks, err = lockPorts(first, count)
+		first = lowest + rand.N(highest-lowest-slices.Max(offsets))
+		locks, err = lockPorts(first, offsets)
 		if err == nil {
 			return first, locks, nil
 		}
 	}
-	return 0, nil, fmt.Errorf("find %d free ports: %w", count, err)
+	return 0, nil, fmt.Errorf("find %d free ports: %w", len(offsets), err)
 }
 
 // lockPorts fails if one of the ports is reserved or in use.
-func lockPorts(first, count int) (portLocks, error) {
+func lockPorts(first int, offsets []int) (portLocks, error) {
 	var locks portLocks
-	for port := first; port < first+count; port++ {
+	for _, offset := range offsets {
+		port := first + offset
 		lock, err := net.ListenPacket("udp", Addr(port))
 		if err == nil {
 			locks = append(locks, lock)

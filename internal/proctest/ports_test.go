@@ -13,7 +13,7 @@ func TestReservedPortsAreNotReturnedAgain(t *testing.T) {
 	const count = 3
 	first := ReservePorts(t, count)
 	for port := first; port < first+count; port++ {
-		_, err := lockPorts(port, 1)
+		_, err := lockPorts(port, []int{0})
 		require.Error(t, err, "a second reservation of port %d", port)
 		require.NoError(t, checkFree(port), "the owner can listen")
 	}
@@ -23,6 +23,14 @@ func TestPortInUseIsNotReserved(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	defer l.Close()
-	_, err = lockPorts(l.Addr().(*net.TCPAddr).Port, 1)
+	_, err = lockPorts(l.Addr().(*net.TCPAddr).Port, []int{0})
 	require.Error(t, err)
+}
+
+func TestClusterReservesThePortsOfTheQueue(t *testing.T) {
+	first := int(NewCluster(t, ForTest(t), "n1").Addrs["n1"].Port())
+	for _, offset := range []int{NodePort, QueueRoutePort, QueueClientPort} {
+		_, err := lockPorts(first, []int{offset})
+		require.Error(t, err, "a second reservation of the offset %d", offset)
+	}
 }

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"slices"
+	"testing"
 )
 
 // Build compiles pkg to the file bin. flags are those of go build.
@@ -17,6 +18,16 @@ func Build(ctx context.Context, bin, pkg string, flags ...string) error {
 		return fmt.Errorf("build %s: %w\n%s", pkg, err, out)
 	}
 	return nil
+}
+
+// Output runs cmd, and returns its standard output and error. It fails the test if cmd fails.
+func Output(t testing.TB, cmd *exec.Cmd) string {
+	t.Helper()
+	output, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%s: %v\n%s", cmd, err, output)
+	}
+	return string(output)
 }
 
 const childVariable = "TROUPE_TEST_CHILD"

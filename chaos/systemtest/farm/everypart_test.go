@@ -21,18 +21,19 @@ import (
 // TestEveryPart runs every command and every request of the pages on a game with all parts.
 // Its build constraint is that of hot fixes.
 func TestEveryPart(t *testing.T) {
+	testlevel.Long(t, "builds programs, and starts processes")
 	tool := filepath.Join(t.TempDir(), "troupe")
 	require.NoError(t, proctest.Build(t.Context(), tool, "github.com/troupe-go/troupe/cmd/troupe"))
 	all := readRegistries(t)
 	for _, site := range []struct {
-		name             string
-		create           func(*testing.T) string
-		clustered, short bool
+		name      string
+		create    func(*testing.T) string
+		clustered bool
 	}{
-		{name: "bolt", create: newBolt, short: true},
+		{name: "bolt", create: newBolt},
 		{name: "sqlite", create: newSQLite},
 		{name: "postgres", create: newPostgres},
-		{name: "postgres cluster", create: newPostgres, clustered: true, short: true},
+		{name: "postgres cluster", create: newPostgres, clustered: true},
 		{name: "mysql", create: newMySQL},
 		{name: "mysql cluster", create: newMySQL, clustered: true},
 		{name: "mongodb", create: newMongoDB},
@@ -40,9 +41,6 @@ func TestEveryPart(t *testing.T) {
 		{name: "mongodb shards", create: newShardedMongoDB},
 		{name: "mongodb shards cluster", create: newShardedMongoDB, clustered: true},
 	} {
-		if !testlevel.IsLong() && !site.short {
-			continue
-		}
 		t.Run(site.name, func(t *testing.T) {
 			t.Parallel()
 			o := newOperator(t, tool, site.create(t), site.clustered)
@@ -70,7 +68,7 @@ func (o *operator) operate() {
 	o.openPages()
 	o.maintainDatabase()
 	o.createCertificates()
-	if o.clustered {
+	if o.clustered() {
 		o.changeCluster()
 		o.recoverCluster()
 	} else {
@@ -78,7 +76,7 @@ func (o *operator) operate() {
 	}
 	o.start("n1")
 	o.expectStoredGame()
-	o.stop("n1")
+	o.Down("n1")
 	o.copyAndCancel()
 }
 
@@ -90,10 +88,9 @@ func (o *operator) checkCoverage(all registries) {
 
 // checkLogs finds the failures of background work, such as those for a missing privilege.
 func (o *operator) checkLogs() {
-	failure := regexp.MustCompile(`ERROR|panic|(?i:denied|privilege|not authorized)`)
 	intended := regexp.MustCompile(`the scale is jammed|too few ribbons|stream was recreated`) // recoverCluster removes the queue's files
-	for line := range strings.Lines(o.Log("n1") + o.Log("n2")) {
-		if failure.MatchString(line) && !intended.MatchString(line) {
+	for _, line := range o.Grep(`ERROR|panic|(?i:denied|privilege|not authorized)`, o.Names...) {
+		if !intended.MatchString(line) {
 			o.t.Errorf("logged: %s", line)
 		}
 	}
@@ -114,7 +111,7 @@ func (o *operator) maintainDatabase() {
 	o.farm("reindex").gives(`indexed fields of all documents are current`)
 	o.farm("clock confirm").gives(`Nothing was changed`)
 	o.troupe("check-restart").gives(`ready`)
-	if strings.Contains(o.database, "://") {
+	if strings.Contains(o.Database, "://") {
 		o.farm("backup copy.db").fails(`does not use the embedded store`)
 		o.checkDocuments(o.flags("n1"))
 		return
@@ -150,7 +147,7 @@ func (o *operator) refuseClusterCommands() {
 	o.drain("n1")
 	o.farm("recover -yes " + o.flags("n1")).fails(`needs the flags`)
 	o.farm("adopt -yes " + o.flags("n1")).fails(`needs the flags`)
-	o.farm("dev-copy -yes -db " + o.database).gives(`can use the database as it is`)
+	o.farm("dev-copy -yes -db " + o.Database).gives(`can use the database as it is`)
 	o.checkDocuments("-rollback " + o.flags("n1"))
 }
 
@@ -168,7 +165,7 @@ func (o *operator) changeCluster() {
 	o.troupe("call exhibitor/1 Accept 0").succeeds()
 	o.troupe("actor exhibitor/1").eventually(`on n2`)
 	o.drain("n2")
-	o.stop("n1")
+	o.Down("n1")
 }
 
 // recoverCluster leaves the database to a standalone node.
@@ -176,15 +173,15 @@ func (o *operator) recoverCluster() {
 	o.farm("recover -yes " + o.flags("n1")).gives(`The generation is 2`)
 	o.start("n1")
 	o.expectStoredGame()
-	o.stop("n1")
+	o.Down("n1")
 
 	require.NoError(o.t, os.RemoveAll(filepath.Join(o.Dir, "n1")))
 	o.farm("adopt -yes " + o.flags("n1")).gives(`The generation is 3`)
 	o.start("n1")
 	o.expectStoredGame()
-	o.stop("n1")
+	o.Down("n1")
 
 	require.NoError(o.t, os.RemoveAll(filepath.Join(o.Dir, "n1")))
-	o.farm("dev-copy -yes -db " + o.database).gives(`removes the fencing tokens.*Done`)
-	o.clustered = false
+	o.farm("dev-copy -yes -db " + o.Database).gives(`removes the fencing tokens.*Done`)
+	o.setClustered(false)
 }

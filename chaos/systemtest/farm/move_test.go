@@ -21,23 +21,21 @@ import (
 
 // TestMove takes the game from the embedded store through other stores, with unfinished work in every part.
 func TestMove(t *testing.T) {
+	testlevel.Long(t, "builds programs, and starts processes")
 	tool := filepath.Join(t.TempDir(), "troupe")
 	require.NoError(t, proctest.Build(t.Context(), tool, "github.com/troupe-go/troupe/cmd/troupe"))
 	type stores = []func(*testing.T) string
 	for _, route := range []struct {
-		name             string
-		stores           stores
-		clustered, short bool
+		name      string
+		stores    stores
+		clustered bool
 	}{
-		{name: "postgres cluster", stores: stores{newPostgres}, clustered: true, short: true},
+		{name: "postgres cluster", stores: stores{newPostgres}, clustered: true},
 		{name: "back to bolt", stores: stores{newPostgres, newSQLite, newMySQL, newBolt}},
 		{name: "mongodb shards", stores: stores{newPostgres, newShardedMongoDB}},
 		{name: "mongodb shards cluster", stores: stores{newPostgres, newShardedMongoDB}, clustered: true},
 		{name: "mongodb and back", stores: stores{newMongoDB, newShardedMongoDB, newBolt}},
 	} {
-		if !testlevel.IsLong() && !route.short {
-			continue
-		}
 		t.Run(route.name, func(t *testing.T) {
 			var databases []string
 			for _, create := range route.stores {
@@ -53,7 +51,7 @@ func TestMove(t *testing.T) {
 				m.moveTo(database, route.clustered)
 				m.expectProgress()
 			}
-			m.stop("n1")
+			m.Down("n1")
 			t.Setenv(slowJobsVariable, "")
 			m.finishWork()
 		})
@@ -99,15 +97,15 @@ func (m *move) addWork() {
 }
 
 func (m *move) moveTo(database string, clustered bool) {
-	source := m.database
+	source := m.Database
 	line := "copy-database " + source + " " + database
 	if m.moves > 0 { // the path of the first source implies the directory
 		line += " -data n1"
 	}
 	copyDatabase := m.farm(line)
 	copyDatabase.fails(`running`)
-	m.stop("n1")
-	m.database = database
+	m.Down("n1")
+	m.Database = database
 	if m.moves == 0 {
 		m.farm(m.flags("n1")).fails(`is empty, but the embedded store.*copy-database`)
 	}
@@ -115,12 +113,13 @@ func (m *move) moveTo(database string, clustered bool) {
 	require.NotContains(m.t, output, databasePassword)
 	m.moves++
 
-	m.database = source
+	m.Database = source
 	m.farm(m.flags("n1")).fails(`the game has moved`)
-	if clustered && !m.clustered { // the voters are other machines
+	if clustered && !m.clustered() { // the voters are other machines
 		require.NoError(m.t, os.RemoveAll(filepath.Join(m.Dir, "n1")))
 	}
-	m.database, m.clustered = database, clustered
+	m.Database = database
+	m.setClustered(clustered)
 	m.start("n1")
 }
 
@@ -172,13 +171,13 @@ func (m *move) finishWork() {
 	require.Equal(m.t, 2, strings.Count(history, "Compensate"), "by the job and by the reward:\n%s", history)
 	m.get("/tables/rows.json?table=Crops").gives(`wheat.*12`)
 	m.expectRibbons("7", m.moves)
-	m.stop("n1")
+	m.Down("n1")
 	m.farm("check-documents " + m.flags("n1")).gives(fmt.Sprintf(`Harvest: %d reminders.*None fails to load`, farmers))
 }
 
 // copyAndCancel is a step of TestEveryPart.
 func (o *operator) copyAndCancel() {
-	o.farm("copy-database -data n1 " + o.database + " moved.db").gives(`stall: verified \d+ rows.*complete and verified`)
+	o.farm("copy-database -data n1 " + o.Database + " moved.db").gives(`stall: verified \d+ rows.*complete and verified`)
 	o.checkDocuments("-db moved.db")
-	o.farm("cancel-copy -yes -db " + o.database).gives(`has moved to moved.db.*Done`)
+	o.farm("cancel-copy -yes -db " + o.Database).gives(`has moved to moved.db.*Done`)
 }

@@ -18,7 +18,6 @@ import (
 	"regexp"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
@@ -34,13 +33,10 @@ const adminToken = "the-token-of-the-test"
 
 // An operator runs the game in real processes, and records the commands and requests that it has used.
 type operator struct {
-	*proctest.Group
-	t         *testing.T
-	tool      string // the command troupe
-	database  string
-	clustered bool
-	ports     map[string]int // the first one of each node
-	fixKey    string
+	*proctest.Cluster
+	t      *testing.T
+	tool   string // the command troupe
+	fixKey string
 	// adminURL leads to the admin server of n1, through a proxy that records the requests.
 	adminURL string
 
@@ -49,21 +45,14 @@ type operator struct {
 	requests []*http.Request
 }
 
-// The ports of a node.
-const (
-	nodePort = iota
-	playerPort
-	attachedPort
-	adminPort
-	queueRoutePort
-	queueClientPort
-	portsPerNode
-)
-
 func newOperator(t *testing.T, tool, database string, clustered bool) *operator {
-	o := &operator{Group: proctest.ForTest(t), t: t, tool: tool, database: database, clustered: clustered}
-	o.ports = map[string]int{"n1": proctest.ReservePorts(t, portsPerNode), "n2": proctest.ReservePorts(t, portsPerNode)}
-	forward := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: o.addr("n1", adminPort)})
+	o := &operator{Cluster: proctest.NewCluster(t, proctest.ForTest(t), "n1", "n2"), t: t, tool: tool}
+	o.Database = database
+	o.setClustered(clustered)
+	o.GameFlags = func(node string) []string {
+		return []string{"-clients", o.Addr(node, proctest.SparePort), "-admin-tokens", "tokens", "-charts", "charts", "-fix-key", o.fixKey}
+	}
+	forward := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: o.Addr("n1", proctest.AdminPort)})
 	forward.Transport = &http.Transport{DisableKeepAlives: true} // the node restarts
 	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		o.mu.Lock()
@@ -79,35 +68,31 @@ func newOperator(t *testing.T, tool, database string, clustered bool) *operator 
 	return o
 }
 
-func (o *operator) addr(node string, port int) string { return proctest.Addr(o.ports[node] + port) }
-
-// flags returns the usual flags of a node. n1 is the only voter.
-func (o *operator) flags(node string) string {
-	flags := fmt.Sprintf("-name %s -data %[1]s -db %s -http %s -clients %s -admin %s -admin-tokens tokens -charts charts -fix-key %s",
-		node, o.database, o.addr(node, playerPort), o.addr(node, attachedPort), o.addr(node, adminPort), o.fixKey)
-	if o.clustered {
-		flags += " -peers n1=" + o.addr("n1", nodePort) + " -listen " + o.addr(node, nodePort)
+// setClustered makes n1 the only voter, or a standalone server.
+func (o *operator) setClustered(clustered bool) {
+	o.Voters = nil
+	if clustered {
+		o.Voters = []string{"n1"}
 	}
-	return flags
 }
 
+func (o *operator) clustered() bool { return len(o.Voters) > 0 }
+
+// flags returns the usual flags of a node, for a command line.
+func (o *operator) flags(node string) string { return strings.Join(o.Flags(node), " ") }
+
 func (o *operator) start(node string) {
-	cmd := proctest.Child(strings.Fields(o.flags(node))...)
-	cmd.Dir = o.Dir
 	const started = "\nDatabase:" // a successor is ready before it has started
 	earlier := strings.Count(o.Log(node), started)
-	_, err := o.Start(cmd, node)
-	require.NoError(o.t, err)
+	require.NoError(o.t, o.Launch(node))
 	require.NoError(o.t, o.Await(o.t.Context(), node, patience, func() error {
 		if strings.Count(o.Log(node), started) == earlier {
 			return errors.New("the node has not printed its addresses")
 		}
 		return nil
 	}))
-	require.NoError(o.t, o.AwaitReady(o.t.Context(), node, patience, o.addr(node, adminPort)))
+	require.NoError(o.t, o.Ready(node))
 }
-
-func (o *operator) stop(node string) { require.NoError(o.t, o.Shutdown(syscall.SIGTERM, node)) }
 
 func (o *operator) writeFile(name string, data []byte) {
 	require.NoError(o.t, os.WriteFile(filepath.Join(o.Dir, name), data, 0o600))

@@ -20,9 +20,10 @@ import (
 
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/internal/fixfile"
+	"github.com/troupe-go/troupe/internal/proctest"
 )
 
-func (o *operator) playerURL() string { return "http://" + o.addr("n1", playerPort) }
+func (o *operator) playerURL() string { return "http://" + o.Addr("n1", proctest.PlayerPort) }
 
 // awaitField waits until a field of an active actor has a value.
 func (o *operator) awaitField(actor, field string, value int) {
@@ -35,7 +36,7 @@ func (o *operator) enterContest(names ...string) string {
 	for _, name := range names {
 		token := o.request(http.MethodGet, o.playerURL()+"/exhibitors/"+name, "").gives(`.+`)
 		session, err := client.Dial(o.t.Context(), client.Config{OnPush: func(client.Push) {}, Login: func(context.Context) (client.Ticket, error) {
-			return client.Ticket{Addr: "ws://" + o.addr("n1", playerPort) + "/gate", Token: token}, nil
+			return client.Ticket{Addr: "ws://" + o.Addr("n1", proctest.PlayerPort) + "/gate", Token: token}, nil
 		}})
 		require.NoError(o.t, err)
 		defer session.Close()
@@ -50,7 +51,7 @@ func (o *operator) enterContest(names ...string) string {
 
 // attachBob returns a function that waits for a message to that attached client.
 func (o *operator) attachBob(request string) (await func(text string)) {
-	conn, err := net.Dial("tcp", o.addr("n1", attachedPort))
+	conn, err := net.Dial("tcp", o.Addr("n1", proctest.SparePort))
 	require.NoError(o.t, err)
 	o.t.Cleanup(func() { conn.Close() })
 	require.NoError(o.t, conn.SetDeadline(time.Now().Add(patience)))
@@ -259,6 +260,6 @@ func (o *operator) openPages() {
 	for _, page := range captures(`"([a-z-]+)"`, o.get("/desk.json").gives(`"pages":\[(.*?)\]`)) {
 		o.get("/" + page + "/").gives(`<html`)
 	}
-	o.request(http.MethodGet, "http://"+o.addr("n1", adminPort)+"/metrics", "").gives(`troupe_active\{kind="exhibitor"`)
+	o.request(http.MethodGet, "http://"+o.Addr("n1", proctest.AdminPort)+"/metrics", "").gives(`troupe_active\{kind="exhibitor"`)
 	o.request(http.MethodGet, o.playerURL()+"/can-mail", "").gives(`false`)
 }

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/internal/tests/patch"
 )
 
@@ -53,8 +53,6 @@ var (
 	copiedFile   = regexp.MustCompile(`(?:Copy|and) \[\w+\.go\]\([./]+(examples/recipes/[\w/]+\.go)\)`)
 	scriptBlock  = regexp.MustCompile("(?ms)^```[jt]s\n(.*?)^```$")
 	clientCall   = regexp.MustCompile(`\bplayer\.(\w+)\(`)
-	linkText     = regexp.MustCompile(`\[([^\]]*)\]\([^)]*\)`)
-	errorCode    = regexp.MustCompile(`(Err\w+) += &troupe\.UserError\{Code: (\d+)`)
 )
 
 // importable has the packages that the guides use.
@@ -79,6 +77,7 @@ type reader struct {
 // TestGuidesExtendTheTutorial pastes the guides onto the tutorial's game. testdata/play_test.go then
 // saves players with the tutorial's game, and plays the guides' features with them.
 func TestGuidesExtendTheTutorial(t *testing.T) {
+	testlevel.Landing(t, "builds the tutorial's game")
 	r := reader{project: newProject(t), game: source{declarations: map[string]string{}}, calls: map[string]string{}}
 	r.followTutorial()
 	pages := guidePages(t)
@@ -104,78 +103,17 @@ func TestGuidesExtendTheTutorial(t *testing.T) {
 	}
 }
 
-// TestGuidesShareNames also covers the pages that are not pasted.
-func TestGuidesShareNames(t *testing.T) {
-	pages, err := filepath.Glob(manual + "guides/*/*.md")
-	require.NoError(t, err)
-	recipes, err := filepath.Glob(repository + "/examples/recipes/*.go")
-	require.NoError(t, err)
-	names := map[string]string{}
-	for _, page := range slices.Concat(pages, recipes, []string{manual + "start/tutorial.md", filepath.Join(repository, starter, "game/errors.go")}) {
-		text := project{t: t}.read("", page)
-		assert.Empty(t, regexp.MustCompile(`\bp\.(doc|client)\b`).FindAllString(text, -1), "%s: write p.Doc and p.Client", page)
-		for _, m := range errorCode.FindAllStringSubmatch(text, -1) {
-			assert.Contains(t, []string{"", m[1]}, names[m[2]], "%s: error code %s is taken", page, m[2])
-			names[m[2]] = m[1]
-		}
-	}
-}
-
-func TestGuidesNameTheirGame(t *testing.T) {
-	for _, page := range allGuides(t) {
-		text := project{t: t}.read(manual, page)
-		if game := gameOf(page); game != "" && goBlock.MatchString(text) {
-			belowTitle := strings.Split(text, "\n\n")[1]
-			assert.Equal(t, "*The example game is "+game+".*", linkText.ReplaceAllString(belowTitle, "$1"), page)
-		} else {
-			assert.False(t, strings.Contains(text, "The example game is"), "%s extends the tutorial's game, or has no Go code", page)
-		}
-	}
-}
-
-// TestGuidesNameWhatTheyNeed checks that a reader can follow one guide without the others, which are all pasted together.
-func TestGuidesNameWhatTheyNeed(t *testing.T) {
-	needs := map[string]*regexp.Regexp{ // by the end of a link
-		"/items.go)":      regexp.MustCompile(`\bGoods\b|\borEmpty\(|\bp\.(add|once|spend)\(`),
-		"#add-the-queue)": regexp.MustCompile(`\.(Durable|Remind)[A-Z]\w*\(|PublishDurable\(`),
-	}
-	p := project{t: t}
-	for _, page := range guidePages(t) {
-		text := p.read(manual, page)
-		code := strings.Join(goBlock.FindAllString(text, -1), "")
-		for _, m := range copiedFile.FindAllStringSubmatch(text, -1) {
-			code += p.read(repository, m[1])
-		}
-		for link, use := range needs {
-			if used := use.FindString(code); used != "" {
-				assert.True(t, strings.Contains(text, link), "%s uses %s, but has no link that ends in %s", page, used, link)
-			}
-		}
-	}
-}
-
-// allGuides returns paths that are relative to the manual.
-func allGuides(t *testing.T) []string {
-	pages, err := fs.Glob(os.DirFS(manual), "guides/*/*.md")
-	require.NoError(t, err)
-	require.NotEmpty(t, pages)
-	return pages
-}
-
-// guidePages returns the pages to paste.
+// guidePages returns the pages to paste, as paths that are relative to the manual.
 func guidePages(t *testing.T) []string {
-	guides := slices.DeleteFunc(allGuides(t), func(page string) bool { return gameOf(page) != "" })
-	return append([]string{"operate/admin-tools.md"}, guides...)
-}
-
-// gameOf returns the key in otherGames, or "" for a page that extends the tutorial's game.
-func gameOf(page string) string {
-	for game, prefixes := range otherGames {
-		if slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(page, "guides/"+prefix) }) {
-			return game
+	guides, err := fs.Glob(os.DirFS(manual), "guides/*/*.md")
+	require.NoError(t, err)
+	require.NotEmpty(t, guides)
+	for _, prefixes := range otherGames {
+		for _, prefix := range prefixes {
+			guides = slices.DeleteFunc(guides, func(page string) bool { return strings.HasPrefix(page, "guides/"+prefix) })
 		}
 	}
-	return ""
+	return append([]string{"operate/admin-tools.md"}, guides...)
 }
 
 // followTutorial leaves the tutorial's game in r.game, and a copy of it in the package tutorial.

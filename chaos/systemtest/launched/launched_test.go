@@ -8,6 +8,7 @@ package launched
 
 import (
 	"fmt"
+	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -16,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/internal/proctest"
 	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
@@ -35,17 +37,16 @@ const (
 type change struct{ name, from, to string }
 
 func TestLaunchedGameGainsFeatures(t *testing.T) {
+	testlevel.Long(t, "builds programs, and starts processes")
 	changes := []change{{"everything", "", parts + " recipes"}}
-	if testlevel.IsLong() {
-		for part := range strings.FieldsSeq(parts) {
-			changes = append(changes, change{part, "", part})
-		}
-		changes = append(changes,
-			change{"recipes", "queue", "queue recipes"},
-			change{"console", "-console", ""},
-			change{"account", "-account -mail", ""},
-			change{"gate", "-account -mail -gate", ""})
+	for part := range strings.FieldsSeq(parts) {
+		changes = append(changes, change{part, "", part})
 	}
+	changes = append(changes,
+		change{"recipes", "queue", "queue recipes"},
+		change{"console", "-console", ""},
+		change{"account", "-account -mail", ""},
+		change{"gate", "-account -mail -gate", ""})
 	built := build(t)
 	for _, c := range changes {
 		for _, nodes := range []int{1, 3} {
@@ -60,7 +61,8 @@ func TestLaunchedGameGainsFeatures(t *testing.T) {
 func has(release, feature string) bool { return slices.Contains(strings.Fields(release), feature) }
 
 func (s *site) addAndRemove(c change) {
-	s.start(c.from, s.nodes...)
+	s.release = c.from
+	s.start(s.Names...)
 	want := s.savePlayers()
 	var bots []*bot
 	for i := range 3 {
@@ -82,30 +84,31 @@ func (s *site) addAndRemove(c change) {
 	want[firstReceiver].hire()
 	s.expect(starterFields(want))
 
-	if has(c.to, "recipes") && (testlevel.IsLong() || !s.clustered()) { // the feature returns with its data
+	if has(c.to, "recipes") { // the feature returns with its data
 		s.deploy(c.to, "check-documents", bots)
 		s.expect(want)
 		s.claimGift(lastReceiver, want)
 	}
 	s.expectBots(bots)
-	s.checkLogs()
+	assert.Empty(s.t, s.Grep(`ERROR|panic`, s.Names...), "failures of background work")
 }
 
 // deploy restarts one node at a time. A single server cannot serve during its restart.
 func (s *site) deploy(release, check string, bots []*bot) {
-	check += " -db " + s.database
+	s.release = release
+	check += " -db " + s.Database
 	if !s.clustered() {
 		s.stop("n1")
-		s.run(s.game, release, "n1", check)
-		s.start(release, "n1")
+		s.Run("n1", check)
+		s.start("n1")
 		s.whilePlaying(bots, func() {})
 		return
 	}
 	s.whilePlaying(bots, func() {
-		s.run(s.game, release, "n1", check)
-		for _, node := range s.nodes {
+		s.Run("n1", check)
+		for _, node := range s.Names {
 			s.stop(node)
-			s.start(release, node)
+			s.start(node)
 			s.awaitDigs(bots)
 		}
 	})
@@ -114,11 +117,11 @@ func (s *site) deploy(release, check string, bots []*bot) {
 // useParts activates the singletons of the added parts, so that the rollback finds them running.
 func (s *site) useParts(release string) {
 	if has(release, "jobs") {
-		s.run(s.tool, release, "n1", "job list")
+		proctest.Output(s.t, s.On("n1", exec.Command(s.tool, "job", "list")))
 	}
 	if has(release, "leaderboard") {
 		s.do(giver, "score", 7)
-		assert.Contains(s.t, s.run(s.game, release, "n1", "leaderboard show best 1"), "player/1")
+		assert.Contains(s.t, s.Run("n1", "leaderboard show best 1"), "player/1")
 	}
 	if !has(release, "-account") {
 		s.whilePlaying([]*bot{{device: new(client.Account)}}, func() {})

@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 // nextSteps has a studio's edits of the recipes, as pairs of an old and a new text. They add what the guides
@@ -47,6 +49,7 @@ var nextSteps = map[string][]string{
 
 // TestRecipesSurviveNextSteps edits a copy of the recipes, and runs the tests of testdata/next on it.
 func TestRecipesSurviveNextSteps(t *testing.T) {
+	testlevel.Long(t, "builds programs")
 	p := newProject(t)
 	require.NoError(t, os.CopyFS(filepath.Join(p.dir, "next"), os.DirFS("testdata/next")))
 	const recipes = repository + "/examples/recipes"

@@ -133,6 +133,5 @@ func (p project) run(program string, args ...string) {
 	cmd := exec.CommandContext(p.t.Context(), program, args...)
 	cmd.Dir = p.dir
 	cmd.Env = append(cmd.Environ(), "GOWORK="+filepath.Join(p.dir, "go.work"))
-	output, err := cmd.CombinedOutput()
-	require.NoError(p.t, err, "%s: %s", cmd, output)
+	proctest.Output(p.t, cmd)
 }

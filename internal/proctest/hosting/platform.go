@@ -4,7 +4,6 @@ package hosting
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"net"
 	"net/http"
@@ -22,10 +21,7 @@ import (
 // Platform starts instances of the game, and forwards new requests to one of them. An open WebSocket
 // stays with its instance. Any goroutine may call URL and Dial, and one goroutine the other methods.
 type Platform struct {
-	// Program and Env apply to the instances that start next. Env has their further variables.
-	Program string
-	Env     []string
-
+	program   string
 	group     *proctest.Group
 	database  string
 	proxy     *httptest.Server
@@ -49,7 +45,7 @@ func (i *Instance) Addr() string { return proctest.Addr(i.Port) }
 // NewPlatform starts the proxy on loopback. program is a game server, such as the result of BuildStarter. An empty
 // database selects the embedded store. The caller must call Close.
 func NewPlatform(group *proctest.Group, program, database string) *Platform {
-	p := &Platform{group: group, Program: program, database: database, transport: &http.Transport{MaxIdleConnsPerHost: 64}}
+	p := &Platform{group: group, program: program, database: database, transport: &http.Transport{MaxIdleConnsPerHost: 64}}
 	p.proxy = httptest.NewServer(&httputil.ReverseProxy{
 		Transport: p.transport,
 		Rewrite: func(r *httputil.ProxyRequest) {
@@ -80,9 +76,9 @@ func (p *Platform) Start(ctx context.Context, i *Instance, flags ...string) erro
 		i.Disk = i.Name
 	}
 	// The default admin port may be in use, because the instances share one machine.
-	cmd := exec.Command(p.Program, "-data", filepath.Join(p.group.Dir, i.Disk), "-admin", "127.0.0.1:0")
+	cmd := exec.Command(p.program, "-data", filepath.Join(p.group.Dir, i.Disk), "-admin", "127.0.0.1:0")
 	cmd.Args = append(cmd.Args, flags...)
-	cmd.Env = append([]string{fmt.Sprint("PORT=", i.Port), "PUBLIC_URL=" + p.URL()}, p.Env...)
+	cmd.Env = []string{fmt.Sprint("PORT=", i.Port), "PUBLIC_URL=" + p.URL()}
 	if p.database != "" {
 		cmd.Env = append(cmd.Env, "DATABASE_URL="+p.database)
 	}
@@ -103,10 +99,6 @@ func (p *Platform) Dial(ctx context.Context) (net.Conn, error) {
 
 // Stored reads the database through the instance that has the traffic.
 func (p *Platform) Stored(ctx context.Context) (stored Stored, err error) {
-	body, err := proctest.Request(ctx, http.MethodGet, p.proxy.Listener.Addr().String()+"/stored")
-	if err != nil {
-		return stored, err
-	}
-	err = json.Unmarshal(body, &stored)
+	err = proctest.RequestJSON(ctx, http.MethodGet, p.proxy.Listener.Addr().String()+"/stored", &stored)
 	return stored, err
 }

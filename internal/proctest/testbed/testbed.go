@@ -13,24 +13,19 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"time"
 
 	"github.com/troupe-go/troupe/internal/proctest"
-	"github.com/troupe-go/troupe/transport/certs"
 )
-
-// certLifetime outlasts jumps of the wall clock, and the console does not warn about it.
-const certLifetime = 30 * 24 * time.Hour
 
 // A Bed owns the processes, the network and the certificates of one run. Its methods may be called
 // concurrently. Outside Enter, all processes share the machine's loopback interface.
 type Bed struct {
 	// The group's Dir holds the files of the run, among them ca.pem and those of Issue.
 	*proctest.Group
+	*proctest.CA
 
-	ca      *certs.CA
 	delayed bool // see Delay
 }
 
@@ -41,26 +36,11 @@ func New(ctx context.Context, dir, name string) (*Bed, error) {
 			return nil, err
 		}
 	}
-	ca, err := certs.NewCA(name, certLifetime)
+	ca, err := proctest.NewCA(dir, name)
 	if err != nil {
 		return nil, err
 	}
-	root, _, err := ca.PEM()
-	if err != nil {
-		return nil, err
-	}
-	b := &Bed{Group: proctest.NewGroup(dir), ca: ca}
-	return b, os.WriteFile(filepath.Join(dir, "ca.pem"), root, 0o600)
-}
-
-// Issue writes NAME.pem and NAME.key, as the flag -certs of package server expects them.
-func (b *Bed) Issue(name string, roles ...string) error {
-	crt, key, err := b.ca.Issue(name, roles, certLifetime)
-	if err != nil {
-		return err
-	}
-	base := filepath.Join(b.Dir, name)
-	return errors.Join(os.WriteFile(base+".pem", crt, 0o600), os.WriteFile(base+".key", key, 0o600))
+	return &Bed{Group: proctest.NewGroup(dir), CA: ca}, nil
 }
 
 // TempDir creates the directory of a run, in memory if possible: a disk that other programs use

@@ -43,9 +43,6 @@ func ServeUsage(w http.ResponseWriter, _ *http.Request) {
 
 // ReadUsage returns the usage of the node whose HTTP server is at addr. It leaves no connection open.
 func ReadUsage(addr string) (u Usage, err error) {
-	body, err := proctest.Request(context.Background(), http.MethodGet, addr+"/usage")
-	if err == nil {
-		err = json.Unmarshal(body, &u)
-	}
+	err = proctest.RequestJSON(context.Background(), http.MethodGet, addr+"/usage", &u)
 	return u, err
 }
