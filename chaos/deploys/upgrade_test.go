@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -19,6 +20,15 @@ import (
 )
 
 var release = flag.String("release", "4c534c84", "the `commit` or tag from which TestUpgrade upgrades")
+
+// newcomer is a node with an empty disk and without a vote.
+const newcomer = "n4"
+
+// The last words of a node that meets a cluster of the other release.
+const (
+	newIsRefused = `no common protocol version.*stop all nodes and upgrade them together`
+	oldIsRefused = `no common protocol version`
+)
 
 // TestUpgrade builds the starter of a release with that release's library. Under load, it stops all
 // processes, and starts those of the working tree on the same data.
@@ -36,9 +46,9 @@ func TestUpgrade(t *testing.T) {
 	t.Run("standalone on postgres", func(t *testing.T) { standalone(t, proctest.Postgres(t, "")) })
 	t.Run("three nodes", func(t *testing.T) {
 		u := startRelease(t, old, proctest.Postgres(t, ""), "n1", "n2", "n3")
-		u.expectRefusal(current)
+		u.expectRefusals(current, newIsRefused)
 		u.replaceAll(current)
-		u.expectRefusal(old)
+		u.expectRefusals(old, oldIsRefused)
 		u.audit()
 	})
 }
@@ -60,7 +70,8 @@ func buildRelease(t *testing.T, commit string) (program string) {
 type upgrade struct {
 	*run
 	nodes                   *proctest.Cluster
-	program                 string // of the nodes that start next
+	members                 []string // the nodes except newcomer
+	program                 string   // of the nodes that start next
 	players                 []*player
 	rivals                  []*rival
 	stopPlayers, stopRivals func()
@@ -71,10 +82,13 @@ func startRelease(t *testing.T, program, database string, names ...string) *upgr
 	group := proctest.ForTest(t)
 	u := &upgrade{
 		run:   &run{t: t, group: group, platform: hosting.NewPlatform(group, program, database)},
-		nodes: proctest.NewCluster(t, group, names...), program: program,
+		nodes: proctest.NewCluster(t, group, append(names, newcomer)...), members: names, program: program,
 	}
 	t.Cleanup(u.platform.Close)
 	u.nodes.Database = database
+	if len(names) == 1 {
+		u.nodes.Voters = nil
+	}
 	u.nodes.GameFlags = func(string) []string { return []string{"-admit-all", "-any-gate"} }
 	u.nodes.Program = func(args ...string) *exec.Cmd {
 		cmd := exec.Command(u.program, args...)
@@ -101,33 +115,39 @@ func (u *upgrade) up(names ...string) {
 }
 
 func (u *upgrade) replaceAll(program string) {
-	u.nodes.Down(u.nodes.Names...)
+	u.nodes.Down(u.members...)
 	u.program = program
-	u.up(u.nodes.Names...)
+	u.up(u.members...)
 	u.awaitLoad()
 	u.checkLogs("the upgrade", false)
 }
 
-// expectRefusal makes the mistake of a rolling upgrade or rollback: it starts the other program on the
-// data of one voter. That voter must then run with its own program again.
-func (u *upgrade) expectRefusal(other string) {
+// expectRefusals makes the mistakes of a rolling upgrade or rollback: it starts the other program as a
+// further node, and on the data of a voter. That voter must then run with its own program again.
+func (u *upgrade) expectRefusals(other, pattern string) {
 	const voter = "n3"
 	own := u.program
 	u.nodes.Down(voter)
 	u.checkLogs("the stop of one voter", false)
 
 	u.program = other
-	require.NoError(u.t, u.nodes.Launch(voter))
-	require.Error(u.t, u.nodes.Ready(voter), "the node has joined a cluster of the other release")
-	require.False(u.t, u.nodes.Running(voter), "the refused node does not end")
-	require.False(u.t, u.nodes.Process(voter).State().Success())
-	u.t.Log(u.nodes.TakeLines(voter)) // TODO
+	refused := []string{newcomer, voter}
+	for _, name := range refused {
+		require.NoError(u.t, u.nodes.Launch(name))
+	}
+	for _, name := range refused {
+		process := u.nodes.Process(name)
+		require.NoError(u.t, process.Wait(waitLimit), "%s was not refused", name)
+		require.False(u.t, process.State().Success())
+		require.Regexp(u.t, pattern, u.nodes.Tail(name, 1))
+	}
+	u.t.Log(strings.Join(u.nodes.TakeLines(refused...), "\n")) // a refused node may log errors
 	u.awaitLoad()
 
 	u.program = own
 	u.up(voter)
 	u.awaitLoad()
-	u.checkLogs("the return of the refused voter", false)
+	u.checkLogs("the refusals", false)
 }
 
 // awaitLoad waits until each steady player has received further messages and reminders, and each rival
