@@ -23,6 +23,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
 	"github.com/troupe-go/troupe/internal/proctest"
+	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
 const (
@@ -65,6 +66,7 @@ func (r ReplicaSet) String() string { return r.Name + "/" + strings.Join(r.Membe
 
 // Programs returns the folder of MongoDB's programs.
 func Programs(t testing.TB) string {
+	testlevel.Long(t, "starts MongoDB processes")
 	mongod := os.Getenv("TROUPE_TEST_MONGOD")
 	if mongod == "" {
 		t.Skip("set TROUPE_TEST_MONGOD to the program mongod, or run `.ci/databases mongodb`")
