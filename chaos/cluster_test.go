@@ -10,8 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/troupe-go/troupe/chaos/internal/testbed"
-	_ "github.com/troupe-go/troupe/internal/nocache"
+	"github.com/troupe-go/troupe/internal/proctest/testbed"
 )
 
 // TestCrashIsNoticed: a node that ended with a panic is a violation; one that gave up,
@@ -46,7 +45,7 @@ func TestCrashIsNoticed(t *testing.T) {
 }
 
 func TestUnknownFaults(t *testing.T) {
-	for list, want := range map[string]bool{"all": false, "kill,isolate,power-cut": false, "": true, "kill,isolated": true} {
+	for list, want := range map[string]bool{"all": false, "kill,isolate,power-cut": false, "": true, "kill,isolated": true, "wipe-queue": true} {
 		_, unknown := options{faults: strings.Split(list, ",")}.unknownFault()
 		require.Equal(t, want, unknown, list)
 	}
