@@ -272,7 +272,7 @@ func (g *Gate) closeUnlessReturned(c *Cluster, s interruptedSession) error {
 func (c *Cluster) sendClosed(ctx context.Context, s interruptedSession) error {
 	e := SessionEvent{Change: Closed, Session: s.Session, Identity: Identity{Player: s.Player}, Reason: frame.ReasonTimeout.String()}
 	err := c.node.Call(ctx, s.Player, SessionMethod, nil, e)
-	if err == nil || hasNotJoined(err) {
+	if err == nil || hasNoSessionHandler(err) {
 		return nil
 	}
 	return err

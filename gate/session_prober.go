@@ -6,6 +6,7 @@ package gate
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -68,11 +69,16 @@ func (p *prober) tellUnconnected(ctx context.Context, player troupe.Ref) bool {
 	defer cancel()
 	e := SessionEvent{Change: Offline, Identity: Identity{Player: player}, Reason: "no gate has a connection"}
 	err := p.node.Call(ctx, player, SessionMethod, nil, e)
-	if err == nil || hasNotJoined(err) {
+	if err == nil || hasNoSessionHandler(err) {
 		return true
 	}
 	code, _, _ := troupe.EncodeError(err)
 	return code == troupe.CodeUser // the error of the game's handler
+}
+
+// hasNoSessionHandler reports whether a call of SessionMethod has failed because the game has no such kind or handler.
+func hasNoSessionHandler(err error) bool {
+	return errors.Is(err, troupe.ErrUnknownKind) || errors.Is(err, troupe.ErrUnknownMethod)
 }
 
 // start begins a probe of the player's connected session. It returns the zero SessionRef if it finds none.
