@@ -316,7 +316,7 @@ func (s *Server) createSocketFolder() error {
 // withRemedy adds the flags to check to an error of Node.Start.
 func withRemedy(err error, c *Config) error {
 	switch {
-	case c.Node.Cluster == nil || errors.Is(err, context.Canceled):
+	case c.Node.Cluster == nil || errors.Is(err, context.Canceled) || errors.Is(err, troupe.ErrVersion):
 		return err
 	case needsReplacing(err):
 		return fmt.Errorf(`%w; check -data, or if this voter's directory is lost, run "%s voters replace %s %[3]s" with another node's admin server, and start again`,
