@@ -4,8 +4,6 @@ package main
 
 import (
 	"testing"
-
-	_ "github.com/troupe-go/troupe/internal/nocache"
 )
 
 // TestEditsApply: a mutant whose edit no longer fits proves nothing.

@@ -87,6 +87,7 @@ namespace Troupe.Tests
                 ListEdits = Views.ListEdits,
                 CallTimeout = TimeSpan.FromMilliseconds(int.Parse(words[2])),
                 SilenceTimeout = TimeSpan.FromMilliseconds(silence),
+                ConnectTimeout = TimeSpan.FromMinutes(2), // no script waits for it, and a busy machine must not reach it
                 BackoffMin = TimeSpan.FromMilliseconds(5),
                 BackoffMax = TimeSpan.FromMilliseconds(50),
                 Connect = url => Transport.Open(hosts.First(host => url.Contains(host.Key)).Value),
