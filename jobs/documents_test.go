@@ -242,26 +242,30 @@ func TestResumedJobOfAnEarlierVersion(t *testing.T) {
 	})
 }
 
-// An earlier version runs a job unless its stored member Paused is set.
-func TestRollbackPausesAJobThatWouldMissActors(t *testing.T) { // J2
-	simulate(t, withHeroes(heroHooks{}), func(t *testing.T, w *world) {
-		runsAfterRollback := func(name string) bool {
-			return strings.Contains(w.store.Documents("troupe_job")["job:"+name], `"Paused":""`)
-		}
+// 4c534c84 has stored some running jobs as paused, so that older versions would not run them.
+func TestJobThatWasPausedForEarlierVersionsContinues(t *testing.T) {
+	o := withHeroes(heroHooks{})
+	o.disk = true
+	simulate(t, o, func(t *testing.T, w *world) {
+		const paused = `"Paused":"this version may miss actors; the job continues after the upgrade"`
+		w.store.onSave(func(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
+			var earlier []orm.Group
+			for _, g := range groups {
+				g = slices.Clone(g)
+				for i := range g {
+					if g[i].Data != nil {
+						g[i].Data = []byte(strings.ReplaceAll(string(g[i].Data), `"Paused":""`, paused))
+					}
+				}
+				earlier = append(earlier, g)
+			}
+			return w.store.Memory.Save(ctx, earlier)
+		})
 		w.putHeroes(wallets, `{}`, 1, 2, 3, 4, 5, 6, 7, 8, 9)
 		w.payHeroes("all", 1, jobs.All())
-		w.payHeroes("wallets", 1, jobs.Over[wallet](orm.Where("Realm", orm.Eq, 0)))
-		w.payHeroes("mailboxes", 1, jobs.Over[mailbox](orm.Where("Outbox.Due", orm.Eq, 0)))
-		w.payHeroes("listed", 1, jobs.Only(heroRef(1)))
-		require.NoError(t, w.pay("single", 1, jobs.All()))
-		for name, runs := range map[string]bool{"all": false, "wallets": false, "mailboxes": true, "listed": true, "single": true} {
-			require.Equal(t, runs, runsAfterRollback(name), name)
-		}
-
-		require.NoError(t, jobs.Pause(t.Context(), w.node(), "all"))
-		require.Equal(t, jobs.CauseOperator, w.await("all", jobs.Paused).Cause)
-		require.NoError(t, jobs.Resume(t.Context(), w.node(), "all"))
-		require.False(t, runsAfterRollback("all"))
+		w.until("all", func(s jobs.Status) bool { return s.Done > 0 })
+		require.Contains(t, w.store.Documents("troupe_job")["job:all"], paused)
+		w.RestartAll()
 		require.Equal(t, [4]int64{9, 9, 0, 0}, counts(w.await("all", jobs.Done)))
 	})
 }

@@ -30,10 +30,10 @@ func TestRefusingRulesDoNotTrapOthers(t *testing.T) {
 				require.NoError(t, w.call(w.stored(1).At.Stored.Room, "AbortRoom"))
 				time.Sleep(time.Second)
 				source, _ := server.Shared[interface {
-					RoomStats(func(kind string, opened, refused, completed, aborted int64))
+					RoomStats(func(kind string, opened, refused, completed, aborted, paused, joined, joinsRefused int64))
 				}](w.Server(0))
 				counts := map[string][]int64{}
-				source.RoomStats(func(kind string, opened, refused, completed, aborted int64) {
+				source.RoomStats(func(kind string, opened, refused, completed, aborted, _, _, _ int64) {
 					counts[kind] = []int64{opened, min(refused, 1), completed, aborted}
 				})
 				require.Equal(t, map[string][]int64{"race": {1, 1, 0, 1}, "table": {0, 0, 0, 0}}, counts)
