@@ -14,11 +14,16 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/troupe-go/troupe/chaos/internal/testbed"
+	"github.com/troupe-go/troupe/internal/proctest/testbed"
 )
 
 // diskBytes is the size of every node's own file system.
-const diskBytes = 64 << 20
+func (c *cluster) diskBytes() int64 {
+	if c.o.letters {
+		return 1 << 30 // the queue uses up to 3/8 of it
+	}
+	return 64 << 20
+}
 
 // logFile finds the node's raft log.
 func (c *cluster) logFile(i int) (string, error) {
