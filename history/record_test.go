@@ -45,10 +45,10 @@ func TestEveryCause(t *testing.T) {
 			_, err := troupe.Invoke(ctx, troupe.HandleOf(p, ref(1)), runMethod, w.args(edit(func(d *Data) { d.Wallet.Gems = 3 })))
 			return err
 		})
-		require.NoError(t, w.node().Inspect().Edit(t.Context(), ref(1), "Gold", json.RawMessage("14"), "500"))
+		require.NoError(t, w.node().Inspect().Edit(t.Context(), ref(1), "Gold", json.RawMessage("13"), "500"))
 		require.Equal(t, []string{
-			"activate Gold:0>10", "handler Run Gold:10>11", "timer (*player).tick Gold:11>12", "background Gold:12>13", "panic Gold:13>14",
-			"handler Run from player/2 Wallet.Gems:0>3", "edit Gold:14>500",
+			"activate Gold:0>10", "handler Run Gold:10>11", "timer (*player).tick Gold:11>12", "background Gold:12>13",
+			"handler Run from player/2 Wallet.Gems:0>3", "edit Gold:13>500",
 		}, w.lines(1))
 	})
 }
@@ -176,16 +176,14 @@ func TestDurableMessages(t *testing.T) {
 			return errors.Join(w.send(p, 2, time.Time{}, earn(1)), w.send(p, 2, time.Time{}, func(_ context.Context, p *player) error {
 				p.doc.Data.Gold++
 				if tries++; tries == 1 {
-					return errors.Join(w.send(p, 3, time.Time{}, earn(1)), errRefused) // the message is withdrawn, the change is not
+					return errors.Join(w.send(p, 3, time.Time{}, earn(1)), errRefused) // the attempt leaves no entry
 				}
 				return nil
 			}))
 		})
 		time.Sleep(time.Minute)
 		require.Equal(t, []string{"handler Run to player/2 to player/2 Gold:0>-3"}, w.lines(1))
-		require.Equal(t, []string{
-			"durable Receive from player/1 Gold:0>1", "durable Receive from player/1 Gold:1>2", "durable Receive from player/1 Gold:2>3",
-		}, w.lines(2))
+		require.Equal(t, []string{"durable Receive from player/1 Gold:0>1", "durable Receive from player/1 Gold:1>2"}, w.lines(2))
 	})
 }
 
@@ -196,14 +194,14 @@ func TestLostChangesLeaveNoEntry(t *testing.T) {
 		w.run(1, earn(1))
 		time.Sleep(2 * time.Second)
 		w.run(1, earn(10))
-		require.ErrorIs(t, w.call(1, func(context.Context, *player) error { panic("before the flush") }), troupe.ErrPanic)
+		require.ErrorIs(t, w.call(1, func(ctx context.Context, p *player) error { p.tick(ctx); panic("before the flush") }), troupe.ErrPanic)
 		w.run(1, earn(2))
-		require.Equal(t, []string{"handler Run Gold:0>1", "handler Run Gold:1>3"}, w.lines(1), "H1")
+		require.Equal(t, []string{"handler Run Gold:0>1", "handler Run Gold:1>11", "handler Run Gold:11>13"}, w.lines(1), "H1")
 
 		w.run(1, earn(100))
 		_, err := w.store.LoadFence(t.Context(), private.Of(w.db()).Journal().Types[0].Documents, "player/1", orm.FirstToken(orm.Fence{Generation: 9}, 1))
 		require.NoError(t, err)
-		require.Len(t, w.lines(1), 2, "H1: a stale activation")
+		require.Len(t, w.lines(1), 3, "H1: a stale activation")
 	})
 }
 
