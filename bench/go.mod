@@ -17,11 +17,11 @@ require (
 	github.com/nats-io/nats.go v1.56.0
 	github.com/stretchr/testify v1.12.1
 	github.com/tochemey/goakt/v3 v3.0.0
-	github.com/troupe-go/troupe v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/console v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/gate v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/mq v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/orm/postgres v0.0.0-20270105081136-4d6739c7736c
+	github.com/troupe-go/troupe v0.0.0
+	github.com/troupe-go/troupe/console v0.0.0
+	github.com/troupe-go/troupe/gate v0.0.0
+	github.com/troupe-go/troupe/mq v0.0.0
+	github.com/troupe-go/troupe/orm/postgres v0.0.0
 	golang.org/x/sys v0.51.0
 	google.golang.org/grpc v1.60.1
 	google.golang.org/protobuf v1.36.12
@@ -99,8 +99,8 @@ require (
 	github.com/tidwall/match v1.1.1 // indirect
 	github.com/tidwall/redcon v1.6.2 // indirect
 	github.com/tochemey/olric v0.2.0 // indirect
-	github.com/troupe-go/troupe/cmd/troupe v0.0.0-20270105081136-4d6739c7736c // indirect
-	github.com/troupe-go/troupe/table/xlsx v0.0.0-20270105081136-4d6739c7736c // indirect
+	github.com/troupe-go/troupe/cmd/troupe v0.0.0 // indirect
+	github.com/troupe-go/troupe/table/xlsx v0.0.0 // indirect
 	github.com/twmb/murmur3 v1.1.8 // indirect
 	github.com/vmihailenco/msgpack/v5 v5.4.1 // indirect
 	github.com/vmihailenco/tagparser/v2 v2.0.0 // indirect

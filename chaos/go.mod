@@ -10,19 +10,19 @@ require (
 	github.com/nats-io/nats-server/v2 v2.15.4
 	github.com/oauth2-proxy/mockoidc v0.0.0-20261103160011-e06ed0b7cb7f
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/account v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/console v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/flow/editor v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/gate v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/hotfix v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/mq v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/observe/otel v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/observe/prom v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/orm/mongo v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/orm/mysql v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/orm/postgres v0.0.0-20270105081136-4d6739c7736c
-	github.com/troupe-go/troupe/orm/sqlite v0.0.0-20270105081136-4d6739c7736c
+	github.com/troupe-go/troupe v0.0.0
+	github.com/troupe-go/troupe/account v0.0.0
+	github.com/troupe-go/troupe/console v0.0.0
+	github.com/troupe-go/troupe/flow/editor v0.0.0
+	github.com/troupe-go/troupe/gate v0.0.0
+	github.com/troupe-go/troupe/hotfix v0.0.0
+	github.com/troupe-go/troupe/mq v0.0.0
+	github.com/troupe-go/troupe/observe/otel v0.0.0
+	github.com/troupe-go/troupe/observe/prom v0.0.0
+	github.com/troupe-go/troupe/orm/mongo v0.0.0
+	github.com/troupe-go/troupe/orm/mysql v0.0.0
+	github.com/troupe-go/troupe/orm/postgres v0.0.0
+	github.com/troupe-go/troupe/orm/sqlite v0.0.0
 	go.mongodb.org/mongo-driver/v2 v2.11.0
 	go.opentelemetry.io/otel/trace v1.48.0
 	golang.org/x/oauth2 v0.38.0
