@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/cause"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/troupetest"
@@ -234,6 +235,33 @@ func TestSlipUndoesOnlyItsOwnTurn(t *testing.T) {
 			})
 		}
 	}
+}
+
+// A turnCounter counts the ends of turns, each of which compares the documents.
+type turnCounter struct {
+	cause.NoDocuments
+	turns int
+}
+
+func (c *turnCounter) KeepTurn(string)                { c.turns++ }
+func (*turnCounter) UndoTurn()                        {}
+func (*turnCounter) Interrupt() (resume func())       { return func() {} }
+func (*turnCounter) TurnEnd()                         {}
+func (*turnCounter) Deactivate(context.Context) error { return nil }
+
+func TestOneComparisonForEachTurn(t *testing.T) {
+	withGamblers(t, "timer and future", func(t *testing.T, w *gamblers) {
+		counter := new(turnCounter)
+		require.NoError(t, w.run(func(ctx context.Context, g *gambler) error {
+			g.Attach(counter)
+			g.After(time.Millisecond, func(context.Context) {})
+			troupe.AskFrom[int](ctx, g, troupe.ID("missing", 1), "Get").Then(func(context.Context, int, error) {})
+			return nil
+		}))
+		time.Sleep(20 * time.Millisecond)
+		synctest.Wait()
+		require.Equal(t, 3, counter.turns)
+	})
 }
 
 func TestPanicIsUndoneWithEachDirective(t *testing.T) {
