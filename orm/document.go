@@ -45,7 +45,7 @@ type docCore struct {
 	unit *unit
 	doc  *binding
 	db   *DB
-	// loadedAt is the address that Data had at the load, or nil. Package docfield reads it.
+	// loadedAt is the address that Data had at the load, or nil. Package docfield reads it, and changes it in a copy.
 	loadedAt unsafe.Pointer
 }
 

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"reflect"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -34,8 +35,9 @@ type gamblerLink struct{ Next *gamblerLink }
 type gambler struct {
 	troupe.Actor
 	doc orm.Doc[gamblerData]
-	// album is not loaded.
-	album orm.Doc[items]
+	// These are not loaded.
+	album  orm.Doc[items]
+	backup orm.Doc[gamblerData]
 }
 
 type gamble func(context.Context, *gambler) error
@@ -235,6 +237,27 @@ func TestSlipUndoesOnlyItsOwnTurn(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestOldCopyDoesNotFailLaterTurns(t *testing.T) {
+	assign := func(to, from *orm.Doc[gamblerData]) { reflect.ValueOf(to).Elem().Set(reflect.ValueOf(from).Elem()) }
+	for name, gold := range map[string]int64{"changed once": 100, "never changed": 0} {
+		withGamblers(t, name, func(t *testing.T, w *gamblers) {
+			change := func(_ context.Context, g *gambler) error { g.backup.Data.Gold += gold; return nil }
+			err := w.run(func(ctx context.Context, g *gambler) error { assign(&g.backup, &g.doc); return change(ctx, g) })
+			require.Equal(t, gold != 0, errors.Is(err, troupe.ErrBadHandler), err)
+			w.win(1)
+			require.Equal(t, gold != 0, errors.Is(w.run(change), troupe.ErrBadHandler))
+			w.win(10)
+			w.requireWins(2, 11)
+		})
+	}
+	withGamblers(t, "assigned back", func(t *testing.T, w *gamblers) {
+		require.NoError(t, w.run(func(_ context.Context, g *gambler) error { assign(&g.backup, &g.doc); return nil }))
+		require.NoError(t, w.run(func(_ context.Context, g *gambler) error { assign(&g.doc, &g.backup); return g.win(1) }))
+		w.win(10)
+		w.requireWins(2, 11)
+	})
 }
 
 // A turnCounter counts the ends of turns, each of which compares the documents.

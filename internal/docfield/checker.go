@@ -28,16 +28,8 @@ type Problem struct {
 // CanDiscard reports whether Discard is possible.
 func (p Problem) CanDiscard() bool { return p.doc != nil }
 
-// Discard gives the Doc the value of the one that it was copied from, or else the zero value.
-func (p Problem) Discard() {
-	l := p.layout
-	data := reflect.NewAt(l.typ, unsafe.Add(p.doc, l.data)).Elem()
-	if p.Copied {
-		data.Set(reflect.NewAt(l.typ, *(*unsafe.Pointer)(unsafe.Add(p.doc, l.loadedAt))).Elem())
-	} else {
-		data.SetZero()
-	}
-}
+// Discard undoes the change of the Doc.
+func (p Problem) Discard() { p.layout.discard(p.doc) }
 
 // A Checker finds the problems in actors of one type. Call its methods on the turn of the actor, with the
 // address of the actor's struct.

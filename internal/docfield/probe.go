@@ -11,7 +11,8 @@ import (
 
 // A docLayout describes an instantiation of orm.Doc.
 type docLayout struct {
-	typ reflect.Type // of Data
+	docType reflect.Type
+	typ     reflect.Type // of Data
 	// data and loadedAt are the offsets of these fields.
 	data, loadedAt uintptr
 }
@@ -20,20 +21,60 @@ func layoutOf(doc reflect.Type) docLayout {
 	data, _ := doc.FieldByName("Data")
 	core, _ := doc.FieldByName("core")
 	loadedAt, _ := core.Type.FieldByName("loadedAt")
-	return docLayout{typ: data.Type, data: data.Offset, loadedAt: core.Offset + loadedAt.Offset}
+	return docLayout{docType: doc, typ: data.Type, data: data.Offset, loadedAt: core.Offset + loadedAt.Offset}
 }
 
 // check reports whether a Doc has data that no save will write, and whether that is because the Doc was copied
 // after its load. It costs one comparison for a loaded Doc.
 func (l *docLayout) check(doc unsafe.Pointer) (unsaved, copied bool) {
-	data, loadedAt := unsafe.Add(doc, l.data), *(*unsafe.Pointer)(unsafe.Add(doc, l.loadedAt))
-	switch loadedAt {
+	data := unsafe.Add(doc, l.data)
+	switch *l.originOf(data) {
 	case data:
 		return false, false
 	case nil:
 		return !IsZero(l.typ, data), false
 	}
-	return Differ(l.typ, data, loadedAt), true
+	return l.checkCopy(data), true
+}
+
+// originOf returns the field loadedAt of the Doc that contains data.
+func (l *docLayout) originOf(data unsafe.Pointer) *unsafe.Pointer {
+	return (*unsafe.Pointer)(unsafe.Add(data, int(l.loadedAt)-int(l.data)))
+}
+
+// checkCopy reports whether a copy of a Doc has changed. A new copy is compared with the loaded Doc. It then gets
+// a reference Doc of its own, so that later changes of the loaded Doc do not count as its changes.
+func (l *docLayout) checkCopy(data unsafe.Pointer) (hasChanged bool) {
+	origin := l.originOf(data)
+	loaded := *l.originOf(*origin)
+	if loaded == data { // the game has assigned the copy to the loaded Doc again
+		*origin = data
+		return false
+	}
+	if Differ(l.typ, data, *origin) {
+		return true
+	}
+	if loaded == *origin {
+		reference := unsafe.Add(reflect.New(l.docType).UnsafePointer(), l.data)
+		l.copyData(reference, data)
+		*l.originOf(reference), *origin = loaded, reference
+	}
+	return false
+}
+
+// discard gives a Doc its last checked value, which is zero unless the Doc is a copy.
+func (l *docLayout) discard(doc unsafe.Pointer) {
+	data := unsafe.Add(doc, l.data)
+	if origin := *l.originOf(data); origin != nil {
+		l.copyData(data, origin)
+		l.checkCopy(data)
+	} else {
+		reflect.NewAt(l.typ, data).Elem().SetZero()
+	}
+}
+
+func (l *docLayout) copyData(to, from unsafe.Pointer) {
+	reflect.NewAt(l.typ, to).Elem().Set(reflect.NewAt(l.typ, from).Elem())
 }
 
 func bytesAt(t reflect.Type, value unsafe.Pointer) []byte {
