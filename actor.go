@@ -192,6 +192,7 @@ func (a *Actor) Attach(att Attachment) {
 		x.attachments = append(x.attachments, att)
 		if o, ok := att.(cause.Observer); ok {
 			a.cell.observed = true
+			setFlag(&a.cell.kind.hasDocuments, true)
 			o.Bind((*causes)(a.cell))
 		}
 		if documents, ok := att.(expiry.Attachment); ok && a.cell.kind.clustered {

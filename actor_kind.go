@@ -243,6 +243,9 @@ type kind struct {
 	documents     []docfield.Field
 	documentTypes []reflect.Type // of the persistent documents
 	documentCheck *docfield.Checker
+	// declaresDocuments reports that the actor's type shows a document. Otherwise the first load sets hasDocuments.
+	declaresDocuments bool
+	hasDocuments      atomic.Bool
 
 	restarting []atomic.Bool // per shard of a standalone node: restartShard is under way
 
@@ -303,6 +306,8 @@ func newKindOf(n *Node, k Kind) (*kind, error) {
 	kd.documents = docfield.Of(k.typ)
 	kd.documentTypes = docfield.PersistentTypes(kd.documents)
 	kd.documentCheck = docfield.NewChecker(k.typ, kd.documents)
+	kd.declaresDocuments = docfield.Declares(k.typ)
+	kd.hasDocuments.Store(kd.declaresDocuments)
 	if err := registerErasure(kd); err != nil {
 		return nil, err
 	}

@@ -35,7 +35,8 @@ type call struct {
 	target *cell
 	moves  int
 
-	room scratch // for a small result
+	room    scratch // for a small result
+	encoded []byte  // see isolateReply
 }
 
 // callOf returns the call that begins with c, or nil.
@@ -82,7 +83,7 @@ func (n *Node) beginCall(from *cell, deadline int64, onEnd pending.Listener) *ca
 		callerHash = uint32(from.hash())
 	}
 	c := callOf(n.calls.Begin(callerHash, deadline, onEnd))
-	c.meta.call = c
+	c.meta.call, c.meta.reply = c, replyShared
 	setFlag(&c.isAsync, onEnd != nil)
 	setFlag(&c.blocksActor, from != nil && onEnd == nil)
 	return c
@@ -174,7 +175,7 @@ func (n *Node) release(m erased, r result) {
 
 // finishCall recycles a call that was completed.
 func (n *Node) finishCall(c *call) {
-	c.reply, c.m = nil, nil
+	c.reply, c.m, c.encoded = nil, nil, nil
 	c.target, c.moves = nil, 0
 	if c.env.m != nil {
 		c.env.m.drop(c.env)

@@ -44,6 +44,7 @@ func SendFrom(from Caller, ref Ref, method string, args ...any) error {
 			return h.failed(e, err)
 		}
 	}
+	h.isolateArgs(context.Background(), &e)
 	return h.sendSlow(e)
 }
 
@@ -61,6 +62,7 @@ func CallFrom(ctx context.Context, from Caller, ref Ref, method string, result a
 	if all, ok := result.(*any); ok && all != nil && len(m.resultTypes()) == 0 {
 		*all, result = nil, nil
 	}
+	h.isolateArgs(ctx, &e)
 	r, err := h.call(ctx, &e)
 	if err != nil {
 		return err
@@ -110,7 +112,7 @@ func (n *Node) MethodByNumber(kindName string, number int32) (AnyMethod, bool) {
 
 // CallEncoded calls a method with encoded arguments and returns the encoded results. Gateways
 // and other nodes use this path. access is the caller's access class. A method of a higher
-// class is refused with ErrAccess.
+// class is refused with ErrAccess. The results are encoded within the handler's turn.
 //
 // Used by package gate and other entry points; game logic does not need it.
 func (n *Node) CallEncoded(ctx context.Context, ref Ref, number int32, args []byte, access Access) ([]byte, error) {
@@ -133,16 +135,24 @@ func (n *Node) callEncoded(ctx context.Context, here bool, ref Ref, number int32
 	if err != nil {
 		return nil, &CallError{To: ref, Method: fmt.Sprint(number), Err: err}
 	}
-	m := e.m
-	r, err := h.call(ctx, &e)
+	h.reply = replyEncoded
+	if h.client {
+		h.reply = replyEncodedForClient
+	}
+	m, w := e.m, waiting{}
+	if c := h.ask(ctx, &e, &w); c != nil {
+		<-c.Ended
+	}
+	r, err := h.answered(ctx, m, &w)
 	if err != nil {
 		return nil, err
 	}
-	var b []byte
-	if h.client {
-		b, err = encodeClientReply(nil, m, r.at)
-	} else {
-		b, err = m.encodeReply(nil, r.at)
+	b := w.encoded
+	if r.call != nil {
+		b = r.call.encoded
+	}
+	if b == nil { // the results refer to nothing, or are a copy
+		b, err = h.reply.encode(m, r.at)
 	}
 	n.release(m, r)
 	if err == nil && len(b) > n.cfg.MaxMessageBytes {
@@ -150,6 +160,9 @@ func (n *Node) callEncoded(ctx context.Context, here bool, ref Ref, number int32
 	}
 	if err != nil {
 		return nil, &CallError{To: ref, Method: m.Info().Name, Sent: true, Err: err}
+	}
+	if len(b) == 0 {
+		return nil, nil
 	}
 	return b, nil
 }

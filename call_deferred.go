@@ -42,7 +42,7 @@ func (r Reply[R]) Send(result R) error {
 	}
 	reply := r.state.method.emptyReply()
 	*(*R)(r.state.method.resultsIn(reply)) = result
-	return r.state.respond(reply, nil)
+	return r.state.respond(reply, r.state.isolate(reply))
 }
 
 // Fail responds with an error, as if the handler had returned it. It fails like Send, and if err is nil.
@@ -90,7 +90,7 @@ func deferReply(c *cell, result reflect.Type) (*deferredReply, error) {
 	switch m := t.meta; {
 	case m == &t.inline: // the caller runs this turn, and has no call yet
 		cl := n.beginCall(nil, m.deadline, nil)
-		cl.m, cl.target = r.method, c
+		cl.m, cl.target, cl.meta.reply = r.method, c, m.reply
 		r.to = &cl.meta
 	case m != nil && m.call != nil:
 		r.to = m

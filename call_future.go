@@ -255,11 +255,12 @@ func (f *future) send(ctx context.Context, to Handle, e envelope, store func(res
 		f.end(h.failed(e, err))
 		return
 	}
+	h.isolateArgs(ctx, &e)
 	from := n.inherit(ctx)
 	f.method, f.store = e.m, store
 	f.call = n.beginCall(caller, from.deadline, f)
 	cl := f.call
-	cl.m, cl.target = e.m, target
+	cl.m, cl.target, cl.meta.reply = e.m, target, h.replyFormFor(caller)
 	cl.meta.deadline, cl.meta.from, cl.meta.fromEpoch = from.deadline, caller.ref(), caller.epoch.Load()
 	if from.trace == nil {
 		from.trace = caller.turnSpan().context()

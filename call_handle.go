@@ -171,7 +171,8 @@ func (h Handle) With(ctx context.Context) Handle {
 // Post sends a one-way message. Generated Send methods call it. It returns once the message is
 // in the mailbox, or queued for another node. A nil error does not mean that the handler
 // succeeds. Post allocates nothing for an actor on the same node when the arguments fit into
-// the envelope or their pooled struct. It blocks only if the mailbox fills; see Overflow. Unless the
+// the envelope or their pooled struct, except for the copy of their slices, maps and pointers if the sender
+// or the receiver has documents. It blocks only if the mailbox fills; see Overflow. Unless the
 // actor is on this node, Post fails with ErrEncoding for arguments such as invalid UTF-8.
 //
 // Used by generated code; applications rarely need it.
@@ -194,8 +195,11 @@ func Post[A, R any](h Handle, m *Method[A, R], args A) error {
 
 // post sends j.env, a message for m, and takes ownership of it.
 func (h Handle) post(m *typeless, j *job) error {
-	if c := h.cell(); c != nil && c.postNear(h.from, m, j) {
-		return nil
+	if c := h.cell(); c != nil {
+		needsCopy := m.copies.args != nil && c.isolates(h.from)
+		if !needsCopy && c.postNear(h.from, m, j) {
+			return nil
+		}
 	}
 	var s sending
 	h.open(&s)
@@ -271,6 +275,9 @@ func Invoke[A, R any](ctx context.Context, h Handle, m *Method[A, R], args A) (r
 		at = argsOutside(m, &e)
 	}
 	*(*A)(at) = args
+	if m.core.copies.args != nil {
+		s.isolateArgs(ctx, &e)
+	}
 	if c := s.ask(ctx, &e, &w); c != nil {
 		// The receive is inlined here. After a goroutine switch, the CPU mispredicts the return to
 		// each frame that was entered before it.

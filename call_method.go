@@ -116,6 +116,7 @@ type typeless struct {
 	small     bool // R fits into a scratch and holds no pointers
 	sizing    []sizedField
 	codecs    codecPair
+	copies    copyPlans
 	result    []reflect.Type
 	args      sync.Pool // of pointers to A
 	reply     sync.Pool // of pointers to R
@@ -205,6 +206,10 @@ type erased interface {
 	getReply(reply unsafe.Pointer, results any) error
 	// clone copies the arguments for a second delivery of the message.
 	clone(e envelope) envelope
+
+	copyPlans() *copyPlans
+	// copyArgs replaces e with a message whose arguments have their own data. They must have a plan.
+	copyArgs(e envelope) envelope
 }
 
 // sizedField is a string or slice directly in an argument struct.
@@ -266,6 +271,7 @@ func (m *typeless) know(toArgs, toReply any) erased {
 		m.small = m.replySize <= unsafe.Sizeof(scratch{}) && !m.replyPtrs
 		m.codecs.compile(args, reply)
 		m.useReflectionForWrappers()
+		m.copies = copyPlans{args: copyPlanOf(args), reply: copyPlanOf(reply)}
 		pointerAt, hasOnePointer := onlyPointer(args)
 		switch {
 		case hasOnePointer && pointerAt == 0:

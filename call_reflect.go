@@ -12,6 +12,7 @@ import (
 	"unsafe"
 
 	"github.com/troupe-go/troupe/internal/core/direct"
+	"github.com/troupe-go/troupe/internal/deepcopy"
 	"github.com/troupe-go/troupe/internal/wire"
 	prim "github.com/troupe-go/troupe/wire"
 )
@@ -114,6 +115,7 @@ type handlerTypes struct {
 	results []reflect.Type // of the fields of reply
 	sizing  []sizedField
 	codecs  codecPair
+	copies  copyPlans
 }
 
 func (m *handlerTypes) codecsOf() *codecPair { return &m.codecs }
@@ -145,6 +147,8 @@ func newHandler(rm reflect.Method) (erased, error) {
 	}
 	m.sizing = sizedFields(m.args)
 	m.codecs.compile(m.args, m.reply)
+	plans, home := new(deepcopy.Cache), ft.In(0).Elem().PkgPath()
+	m.copies = copyPlans{args: plans.For(m.args, home), reply: plans.For(m.reply, home)}
 	if call := direct.For(rm.Func); call != nil {
 		return newDirectMethod(m, call), nil
 	}

@@ -16,7 +16,7 @@ type rotated struct{ *typeless }
 // postRotated is postNear for the arguments at args. m.pointerAt must not be 0.
 func (h Handle) postRotated(m *typeless, args pointer) bool {
 	c := h.cell()
-	if c == nil {
+	if c == nil || m.copies.args != nil && c.isolates(h.from) {
 		return false
 	}
 	var j job

@@ -27,6 +27,8 @@ type sending struct {
 	here bool
 	// client: the caller passes on a client's message.
 	client bool
+	// reply is replyShared unless the caller needs encoded results.
+	reply replyForm
 	// isSizeUnchecked: checkOutgoing has left the size limit to the encoding of the frame, because the
 	// message is normally sent at once.
 	isSizeUnchecked bool
@@ -56,11 +58,17 @@ func (h *sending) isStale() bool { return h.to == nil || asQueue(&h.to.queue).Is
 // post sends j.env, a message for m, and takes ownership of it.
 func (h *sending) post(m *typeless, j *job) error {
 	e := &j.env
-	if h.kind != nil && h.isStale() {
+	mayBeNear := h.kind != nil && h.isStale()
+	if mayBeNear {
 		h.to = h.kind.peek(&h.ref)
-		if h.to != nil && h.ctx == nil && h.to.postNear(h.from, m, j) {
-			return nil
-		}
+	}
+	needsCopy := m.copies.args != nil && h.isolates(h.ctx)
+	if needsCopy && !h.goesOut() { // otherwise the encoding normally makes the copy unnecessary
+		*e = m.copyArgs(*e)
+		needsCopy, mayBeNear = false, true
+	}
+	if mayBeNear && !needsCopy && h.to != nil && h.ctx == nil && h.to.postNear(h.from, m, j) {
+		return nil
 	}
 	args := m.inside(e)
 	if args == nil {
@@ -73,6 +81,9 @@ func (h *sending) post(m *typeless, j *job) error {
 		if sent, err := m.postOut(h, e); sent {
 			return err
 		}
+	}
+	if needsCopy {
+		*e = m.copyArgs(*e)
 	}
 	return h.sendSlow(*e)
 }
@@ -208,6 +219,7 @@ func (h *sending) stamp(e *envelope) {
 type waiting struct {
 	call     *call  // nil if the call ran inline
 	inline   result // the result of a call that ran inline
+	encoded  []byte // of that result; see isolateReply
 	done     <-chan struct{}
 	release  func()               // takes back the turn of a Reentrant caller
 	received bool                 // call.Ended has been received from
@@ -282,7 +294,7 @@ func (h *sending) isSimpleCall(ctx context.Context) bool {
 func (h *sending) begin(m erased) *call {
 	c := h.node.beginCall(nil, 0, nil)
 	c.m, c.target = m, h.to // needed if the call is forwarded, or a reply from another node names it
-	c.meta.client = h.client
+	c.meta.client, c.meta.reply = h.client, h.reply
 	return c
 }
 
@@ -353,7 +365,7 @@ func (h *sending) request(ctx context.Context, e *envelope, w *waiting) error {
 	if h.from.isDeactivating() {
 		cl.blocksActor.Store(false) // the call is part of the save
 	}
-	cl.meta.chain, cl.meta.client = chain, h.client
+	cl.meta.chain, cl.meta.client, cl.meta.reply = chain, h.client, h.replyFormFor(from.cell)
 	cl.meta.deadline = from.deadline
 	if from.trace != nil {
 		cl.meta.trace, cl.meta.queued = h.traceCall(c, e, from.trace, w), n.now()

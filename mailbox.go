@@ -680,6 +680,8 @@ type meta struct {
 	tries int
 	// client reports that the message entered the cluster with AccessClient.
 	client bool
+	// reply is for a caller on this node.
+	reply replyForm
 	// bounces counts the fallbacks in a row that have led to the message; see virtual_bounces.go.
 	bounces uint8
 	// isLate reports that the message has arrived after its sender's next activation has begun (D14).

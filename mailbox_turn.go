@@ -64,7 +64,8 @@ func (h *sending) callBack(c *cell, e envelope, from callFrom, chain *chainLink)
 	if release := from.cell.releaseTurn(from.chain); release != nil {
 		defer release()
 	}
-	reply, ran, err := c.runCallBack(e, &meta{chain: chain, deadline: from.deadline, trace: from.trace})
+	form := min(h.replyFormFor(from.cell), replyCopied) // a caller that needs an encoding makes it from the copy
+	reply, ran, err := c.runCallBack(e, &meta{chain: chain, deadline: from.deadline, trace: from.trace, reply: form})
 	switch {
 	case !ran && err != nil:
 		return result{}, h.failed(e, err), true
@@ -147,7 +148,7 @@ func (h *sending) callInline(c *cell, e *envelope, from callFrom, chain *chainLi
 	m := e.m
 	t.env, t.depth, t.callersWorker = *e, depth, from.cell.busyWorker()
 	t.env.meta = nil
-	t.inline = meta{chain: chain, deadline: from.deadline, trace: from.trace}
+	t.inline = meta{chain: chain, deadline: from.deadline, trace: from.trace, reply: h.replyFormFor(from.cell)}
 	t.meta = &t.inline
 	c.turn = t
 	tc := t.newTurnContext(c, t.meta)
@@ -177,6 +178,7 @@ func (h *sending) callInline(c *cell, e *envelope, from callFrom, chain *chainLi
 		w.inline = result{at: pointer(&t.scratch), turn: t}
 		return true, nil
 	}
+	w.encoded = t.encoded
 	n.putRunner(t)
 	switch {
 	case err != nil:
@@ -235,6 +237,7 @@ type runner struct {
 	// scratch holds small results: those for a caller on this goroutine, and those that are
 	// discarded.
 	scratch scratch
+	encoded []byte // for a caller on this goroutine; see isolateReply
 	slab    []turnContext
 	depth   int // nesting depth of inline turns
 	// counted reports that the hotfix turnstile has counted the running turn.
@@ -606,6 +609,7 @@ func (c *cell) serve(t *runner, e *envelope) {
 		return
 	}
 	if m == nil {
+		c.isolateLate(e)
 		t.at = e
 		c.beginChanges()
 		reply, err := e.m.invoke((*cellContext)(c), c.actor, e, &t.scratch)
@@ -640,11 +644,15 @@ func (c *cell) serve(t *runner, e *envelope) {
 	} else if m.remote != nil {
 		room = nil
 	}
+	c.isolateLate(e)
 	t.meta, t.at = m, e
 	c.beginChanges()
 	reply, err := e.m.invoke(ctx, c.actor, e, room)
 	if c.observed {
 		err = c.keepHandled(e, err)
+	}
+	if reply != nil && err == nil && m.call != nil && t.deferred == nil {
+		err = c.isolateForCall(m.call, e.m, reply)
 	}
 	t.meta, t.at, e.meta = nil, nil, nil
 	t.endSpan(err)
@@ -763,11 +771,15 @@ func (c *cell) invoke(ctx context.Context, t *runner, room *scratch) (reply poin
 	if t.meta.trace != nil {
 		ctx = c.traceTurn(ctx, t, &t.env, t.meta, false)
 	}
+	c.isolateLate(&t.env)
 	t.at = &t.env
 	c.beginChanges()
 	reply, err = t.env.m.invoke(ctx, c.actor, &t.env, room)
 	if c.observed {
 		err = c.keepHandled(&t.env, err)
+	}
+	if reply != nil && err == nil && t.deferred == nil {
+		t.encoded, err = c.isolateReply(t.env.m, reply, t.meta.reply)
 	}
 	t.at = nil
 	return reply, err

@@ -18,6 +18,7 @@ import (
 	"github.com/troupe-go/troupe/internal/cluster/metastore"
 	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
 	"github.com/troupe-go/troupe/internal/cluster/sendqueue"
+	"github.com/troupe-go/troupe/internal/deepcopy"
 	"github.com/troupe-go/troupe/internal/fields"
 	"github.com/troupe-go/troupe/internal/wire"
 	"github.com/troupe-go/troupe/transport"
@@ -56,6 +57,7 @@ func Subscribe[M any](a ActorHolder, topic string, fn func(ctx context.Context, 
 	n := c.kind.node
 	m.core.codecs.compileIn(&n.topics.codecs, reflect.TypeFor[topicArgs[M]](), reflect.TypeFor[struct{}]())
 	s.method = m.untyped().(*typeless)
+	s.method.copies.args = n.topics.copyPlans.For(reflect.TypeFor[topicArgs[M]](), c.kind.typ.Elem().PkgPath())
 	if n.cluster != nil {
 		if err := n.cluster.topics.check(topic); err != nil {
 			return nil, err
@@ -74,10 +76,11 @@ func Subscribe[M any](a ActorHolder, topic string, fn func(ctx context.Context, 
 	return s.cancel, nil
 }
 
-// Publish sends message to all subscribers of a topic, without waiting for them. Subscribers on
-// one node share the message, so neither the publisher nor a subscriber may modify what it
-// points to. If a subscriber's mailbox is full, the message for that subscriber becomes a dead
-// letter.
+// Publish sends message to all subscribers of a topic, without waiting for them. If a subscriber's
+// mailbox is full, the message for that subscriber becomes a dead letter.
+//
+// A publisher or a subscriber with documents has its own copy of the message. The others on one
+// node share it, so they must not modify what it points to.
 //
 // ErrUnreachable and ErrBackpressure are partial failures: one node has missed the message, and
 // the other nodes get it. A retry repeats the message for them. After ErrEncoding and ErrTooLarge,
@@ -104,7 +107,7 @@ func PublishCounted[M any](from Caller, topic string, message M) (reached int, e
 		defer func() { s.finish(err) }()
 		trace = s.context()
 	}
-	here, err := publishLocal(n, topic, message, trace)
+	here, err := publishLocal(n, c, topic, message, trace)
 	if n.cluster == nil || err != nil {
 		return here, err
 	}
@@ -115,7 +118,7 @@ func PublishCounted[M any](from Caller, topic string, message M) (reached int, e
 	return here + there, err
 }
 
-func publishLocal[M any](n *Node, topic string, message M, trace *TraceContext) (reached int, err error) {
+func publishLocal[M any](n *Node, from *cell, topic string, message M, trace *TraceContext) (reached int, err error) {
 	subs, typ := n.topics.subscribers(topic)
 	if len(subs) == 0 {
 		return 0, nil
@@ -129,14 +132,27 @@ func publishLocal[M any](n *Node, topic string, message M, trace *TraceContext) 
 	} else {
 		e.ptr, e.words[0] = pointer(&topicArgs[M]{message}), sharedArgs
 	}
-	offerAll(subs, e)
+	offerAll(from, subs, e)
 	return len(subs), nil
 }
 
-// offerAll queues e, whose arguments are inline or shared, for each subscription.
-func offerAll(subs []*subscription, e envelope) {
+// offerAll queues e, whose arguments are inline or shared, for each subscription. from is the publishing actor, or nil.
+func offerAll(from *cell, subs []*subscription, e envelope) {
+	mayShare := !from.hasDocuments()
 	for _, s := range subs {
-		e.m = s.method
+		m := s.method
+		e.m = m
+		switch {
+		case m.copies.args == nil:
+		case s.cell.hasDocuments():
+			s.cell.offer(m.copyArgs(e))
+			continue
+		case !mayShare: // the subscribers without documents share one copy
+			e, mayShare = m.copyArgs(e), true
+			if !m.inline() {
+				e.words[0] = sharedArgs
+			}
+		}
 		s.cell.offer(e)
 	}
 }
@@ -174,8 +190,11 @@ func (s *subscription) cancel() {
 
 // topicTable holds the subscriptions of a node.
 type topicTable struct {
-	node   *Node
-	codecs wire.Cache // for the methods of all subscriptions
+	node *Node
+	// codecs and copyPlans are for the methods of all subscriptions.
+	codecs    wire.Cache
+	copyPlans deepcopy.Cache
+
 	mu     sync.RWMutex
 	topics map[string]*topic
 }
@@ -588,6 +607,6 @@ func (t *clusterTopics) onPublish(roles []string, b []byte) error {
 	} else {
 		e.ptr, e.words[0] = message.UnsafePointer(), sharedArgs
 	}
-	offerAll(subs, e)
+	offerAll(nil, subs, e)
 	return nil
 }
