@@ -76,8 +76,8 @@
 // # Rules for handlers
 //
 // Read the [rules for handlers] (U1 to U12), which the compiler cannot check. Above all, access an
-// actor's fields only on its turn, do not modify a value that you have sent or returned, and save
-// state that must survive.
+// actor's fields only on its turn, and save state that must survive. An actor with documents sends and
+// receives copies. Other actors on one node share the slices, maps and pointers of their messages.
 //
 // # Support API
 //

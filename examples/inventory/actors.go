@@ -55,9 +55,8 @@ func (p *Player) Enchant(ctx context.Context, item, name string, power float64) 
 	return p.doc.Save(ctx)
 }
 
-// Show returns a copy of the inventory. Within a node, results are not copied, and the player will change the
-// original later.
-func (p *Player) Show(context.Context) (Inventory, error) { return p.doc.Data.clone(), nil }
+// Show returns the inventory.
+func (p *Player) Show(context.Context) (Inventory, error) { return p.doc.Data, nil }
 
 func (p *Player) put(item string, n int32) {
 	if p.doc.Data.Bag == nil {

@@ -2,12 +2,7 @@
 
 package main
 
-import (
-	"maps"
-	"slices"
-
-	"github.com/troupe-go/troupe/orm"
-)
+import "github.com/troupe-go/troupe/orm"
 
 // inventoryV1 is the document as the first release of the game stored it. Never change it: documents of that
 // release must always load.
@@ -39,21 +34,6 @@ type Enchantment struct {
 // Equipment is what the player wears.
 type Equipment struct {
 	Head, Hand string
-}
-
-// clone returns a copy that shares nothing with i.
-func (i Inventory) clone() Inventory {
-	i.Bag = maps.Clone(i.Bag)
-	for item, stack := range i.Bag {
-		stack.Enchantments = slices.Clone(stack.Enchantments)
-		i.Bag[item] = stack
-	}
-	if i.Worn != nil {
-		worn := *i.Worn
-		i.Worn = &worn
-	}
-	i.Notes = slices.Clone(i.Notes)
-	return i
 }
 
 // fromV1 is the upgrade: a list of names becomes a map of stacks.

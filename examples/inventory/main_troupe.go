@@ -77,8 +77,7 @@ func (r PlayerRef) SendEnchant(item string, name string, power float64) error {
 
 // Show calls the handler Player.Show and waits for its reply.
 //
-// Show returns a copy of the inventory. Within a node, results are not copied, and the player will change the
-// original later.
+// Show returns the inventory.
 func (r PlayerRef) Show(ctx context.Context) (Inventory, error) {
 	reply, err := troupe.Invoke(ctx, r.Handle, &playerShow, wire.Empty{})
 	return reply.R0, err

@@ -215,7 +215,7 @@ func (p *Player) GuildMembers(ctx context.Context) ([]int64, error) {
 	return GuildNamed(p, p.Doc.Data.Guild).Members(ctx)
 }
 
-// Members returns a copy of the list.
+// Members returns the list of members.
 func (g *Guild) Members(context.Context) ([]int64, error) {
-	return slices.Clone(g.doc.Data.Members), nil
+	return g.doc.Data.Members, nil
 }

@@ -135,9 +135,9 @@ func hand(from troupe.Caller, mail Mail, player int64) error {
 	return PlayerOf(from, player).DurableReceive(mail.Attachment)
 }
 
-// List returns a copy of the mails, by id.
+// List returns the mails, by id.
 func (b *Inbox) List(context.Context) (map[int64]Mail, error) {
-	return maps.Clone(b.doc.Data.Mails), nil
+	return b.doc.Data.Mails, nil
 }
 
 // Claim gives the attachment to the inbox's owner and deletes the mail.

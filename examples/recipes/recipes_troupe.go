@@ -90,7 +90,7 @@ func (r GuildRef) SendDeleteIfEnded() error {
 
 // Members calls the handler Guild.Members and waits for its reply.
 //
-// Members returns a copy of the list.
+// Members returns the list of members.
 func (r GuildRef) Members(ctx context.Context) ([]int64, error) {
 	reply, err := troupe.Invoke(ctx, r.Handle, &guildMembers, wire.Empty{})
 	return reply.R0, err
@@ -267,7 +267,7 @@ func (r InboxRef) WithdrawDeliver(mail Mail) int {
 
 // List calls the handler Inbox.List and waits for its reply.
 //
-// List returns a copy of the mails, by id.
+// List returns the mails, by id.
 func (r InboxRef) List(ctx context.Context) (map[int64]Mail, error) {
 	reply, err := troupe.Invoke(ctx, r.Handle, &inboxList, wire.Empty{})
 	return reply.R0, err

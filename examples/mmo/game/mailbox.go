@@ -47,7 +47,7 @@ func (m *Mailbox) Receive(_ context.Context, sender int64, l Letter) error {
 
 // List returns the letters, the oldest first.
 func (m *Mailbox) List(context.Context) ([]Letter, error) {
-	return slices.Clone(m.doc.Data.Letters), nil
+	return m.doc.Data.Letters, nil
 }
 
 // Read returns one letter.

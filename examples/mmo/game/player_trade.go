@@ -140,7 +140,7 @@ func (p *Player) SetOffer(_ context.Context, trade, by int64, offer Goods) error
 	if t.ID != trade {
 		return ErrNoTrade
 	}
-	if offer.Items = slices.Clone(offer.Items); by == p.ID() {
+	if by == p.ID() {
 		t.Give = offer
 	} else {
 		t.Get = offer

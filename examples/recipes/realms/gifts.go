@@ -42,7 +42,7 @@ func (g *Gifts) Add(ctx context.Context, gift Gift) error {
 // Since returns the gifts after the first seen. It returns only saved gifts, whose positions are final.
 func (g *Gifts) Since(ctx context.Context, seen int) ([]Gift, error) {
 	all := g.doc.Data.All
-	return slices.Clone(all[min(seen, len(all)):]), g.doc.Save(ctx)
+	return all[min(seen, len(all)):], g.doc.Save(ctx)
 }
 
 // CollectGifts pays the new gifts. The client calls it after each login.

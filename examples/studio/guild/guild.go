@@ -8,8 +8,6 @@ package guild
 import (
 	"context"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/examples/studio/pb"
 	"github.com/troupe-go/troupe/examples/studio/player/playerref"
@@ -58,7 +56,7 @@ func (g *Guild) Join(_ context.Context, player int64, q *pb.Join) (*pb.Guild, er
 	}
 	guild := g.open(q.GetGuild())
 	guild.Members[player] = &pb.Badge{Motto: motto}
-	return proto.CloneOf(guild), nil // a caller on this node would share the original
+	return guild, nil
 }
 
 // Deposit receives a donation.
