@@ -573,7 +573,9 @@ func (*encodingShelf) TroupeMethods() []troupe.AnyMethod { return []troupe.AnyMe
 func TestIsolationOfEncodedMessages(t *testing.T) {
 	const topic troupe.ActorTopic[encodedGoods] = "goods"
 	synctest.Test(t, func(t *testing.T) {
-		c := troupetest.Start(t, troupetest.Config{Nodes: 1, Store: ormtest.NewMemory(), Server: func(int) server.Config {
+		queue := troupetest.NewQueue(t)
+		joinQueue := func(_ int, n *troupe.Node) { queue.Join(n) }
+		c := troupetest.Start(t, troupetest.Config{Nodes: 1, Store: ormtest.NewMemory(), Setup: joinQueue, Server: func(int) server.Config {
 			return server.Config{
 				Kinds:     []troupe.Kind{troupe.Virtual[encodingShelf]("encoding")},
 				Documents: []*orm.Type{orm.Document[outboxData]("outbox")},
