@@ -8,7 +8,6 @@ package gate
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -25,9 +24,6 @@ const (
 	maxWaitingBytes = 8 << 20
 	waitingOverhead = 128
 )
-
-// errHeldPushes refuses a push above maxWaitingBytes.
-var errHeldPushes = fmt.Errorf("%w yet, and 8 MiB of pushes wait for one", ErrNoSession)
 
 // A heldQueue has the pushes that a Presence holds back.
 type heldQueue struct {
@@ -47,17 +43,18 @@ func (q *heldQueue) ordinary() (n uint64) {
 	return n
 }
 
-// Push sends an event to the player; see SessionRef.Push. Without a session it
-// is dropped with ErrNoSession.
+// Push sends an event to the player; see SessionRef.Push. Without a session, Push drops the
+// event and returns nil; see Online.
 func (p *Presence) Push(from troupe.Caller, event int32, data []byte) error {
-	return p.push(from, newPush(from, event, data, false))
+	return unlessNoSession(p.push(from, newPush(from, event, data, false)))
 }
 
 // PushVolatile is like Push, for data that the next push replaces; see Push.Volatile.
 func (p *Presence) PushVolatile(from troupe.Caller, event int32, data []byte) error {
-	return p.push(from, newPush(from, event, data, true))
+	return unlessNoSession(p.push(from, newPush(from, event, data, true)))
 }
 
+// push fails with ErrNoSession if it drops w.
 func (p *Presence) push(from troupe.Caller, w Push) error {
 	if err := w.checkSize(); err != nil {
 		return err
@@ -101,11 +98,10 @@ func (p *Presence) pushWithoutSession(from troupe.Caller, w Push) error {
 		p.dropped++
 		p.attach(from)
 	}
-	if expired {
-		return ErrNoSession
+	if !expired {
+		warnHeldPushes(from)
 	}
-	warnHeldPushes(from)
-	return errHeldPushes
+	return ErrNoSession
 }
 
 func warnHeldPushes(from troupe.Caller) {

@@ -95,8 +95,8 @@ func (b *Batch) send(from troupe.Caller, gate string) {
 	if err == nil {
 		err = c.pushAnywhere(gate, &gateMessage{Batch: args})
 	}
-	if err != nil && b.err == nil {
-		b.err = err
+	if b.err == nil {
+		b.err = unlessNoSession(err)
 	}
 	// The items have been delivered locally or encoded, so the slice can be
 	// reused.

@@ -61,7 +61,7 @@ func TestBatch(t *testing.T) {
 		}
 		require.NoError(t, b.Send(node), "an empty batch is nobody's business")
 		b.Session(node, SessionRef{Gate: "elsewhere", ID: 1}, 1, nil, false)
-		require.ErrorIs(t, b.Send(node), ErrNoSession)
+		require.NoError(t, b.Send(node), "a session whose gate has left is no error")
 	})
 }
 

@@ -31,7 +31,6 @@ var loadCauses = [...]struct {
 	{troupe.ErrOutboxFull, overloadedText + "outbox full"},
 	{troupe.ErrSequenceExhausted, overloadedText + "too many new IDs"},
 	{ErrSlow, overloadedText + "push buffer full"},
-	{errHeldPushes, overloadedText + "push buffer full"},
 	{orm.ErrBacklog, overloadedText + "database too slow"},
 	{orm.ErrUnsaved, overloadedText + "database too slow"},
 	{orm.ErrLocked, overloadedText + "document locked"},

@@ -26,7 +26,6 @@ var overloads = map[error]string{
 	troupe.ErrTimeout:            "overloaded: timed out",
 	context.DeadlineExceeded:     "overloaded: timed out",
 	ErrSlow:                      "overloaded: push buffer full",
-	errHeldPushes:                "overloaded: push buffer full",
 	orm.ErrBacklog:               "overloaded: database too slow",
 	orm.ErrUnsaved:               "overloaded: database too slow",
 	orm.ErrLocked:                "overloaded: document locked",

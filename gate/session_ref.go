@@ -5,13 +5,15 @@
 package gate
 
 import (
+	"errors"
+
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/private"
 )
 
 // Push sends an event to a session from any node. from is the pushing actor or a node; an
 // actor's pushes carry its Fence. A nil error does not mean that the client has received
-// the event. data must not change afterward.
+// the event: a session that has ended is no error. data must not change afterward.
 //
 // All clients report Lossy after the crash of a node that can push through a SessionRef, a
 // Group or a Batch. The fields and handlers of the node's actors normally show that in advance.
@@ -93,11 +95,20 @@ func push(from troupe.Caller, gate string, ids []uint64, p Push) error {
 	}
 	c, err := clusterFor(from, gate)
 	if err != nil {
-		return err
+		return unlessNoSession(err)
 	}
 	d := c.newDelivery(ids, p)
 	defer c.recycle(d)
-	return c.pushAnywhere(gate, &d.message)
+	return unlessNoSession(c.pushAnywhere(gate, &d.message))
+}
+
+// unlessNoSession returns the error of a push for the game. A handler that returns it must not fail because
+// a player is offline, and a gate on another node could not report that anyway.
+func unlessNoSession(err error) error {
+	if errors.Is(err, ErrNoSession) {
+		return nil
+	}
+	return err
 }
 
 // A delivery is a reusable gateMessage with a push.

@@ -50,3 +50,8 @@ func (*privateGates) RequestDeadline(presence any) (deadline time.Time, ok bool)
 	}
 	return requests.deadline, !requests.deadline.IsZero()
 }
+
+// Push implements roomlink.Gates.
+func (*privateGates) Push(from troupe.Caller, presence any, event int32, data []byte) error {
+	return presence.(*Presence).push(from, newPush(from, event, data, false))
+}

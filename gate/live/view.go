@@ -464,7 +464,7 @@ func (v *View) gone() []byte {
 // tellOwner pushes to the owner's client. After a failure, the client gets a new snapshot.
 func (v *View) tellOwner(p *gate.Presence, data []byte) {
 	v.stats.Bytes += uint64(len(data))
-	err := v.head(sayPart).inParts(0, data, func(b []byte) error { return p.Push(v.actor, Event, b) })
+	err := v.head(sayPart).inParts(0, data, func(b []byte) error { return roomlink.Push(v.actor, p, Event, b) })
 	if err != nil {
 		v.session, v.failed, v.failedAt = 0, p.Session(), time.Now()
 		v.guests.check(err)

@@ -106,7 +106,7 @@ func (p *playerCore) announceSeat() {
 	gates := roomlink.Of(p)
 	isInOrder := gates != nil && gates.PushesAtOnce(p.client)
 	notice.Replaces, notice.Own = isUnseen && isInOrder && len(s.Past) > 0, isOwn
-	err := p.client.Push(p, roomlink.NoticeEvent, notice.Encode())
+	err := roomlink.Push(p, p.client, roomlink.NoticeEvent, notice.Encode())
 	if err != nil { // the next heartbeat or session tries again
 		return
 	}

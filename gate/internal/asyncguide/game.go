@@ -174,7 +174,7 @@ func (p *Player) FetchReport(ctx context.Context) error {
 		if err != nil {
 			report = "the scouts have not returned"
 		}
-		_ = p.Client.Push(p, eventReport, []byte(report)) // it may have left
+		_ = p.Client.Push(p, eventReport, []byte(report)) // the client reports a loss
 	})
 	return nil
 }

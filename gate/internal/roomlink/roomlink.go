@@ -6,6 +6,7 @@ package roomlink
 import (
 	"context"
 	"encoding/binary"
+	"errors"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -18,6 +19,8 @@ type Gates interface {
 	Respond(ctx context.Context, nodes []string) bool
 	// PushesAtOnce reports whether a *gate.Presence knows its session, and holds no pushes back. Call it on the player's turn.
 	PushesAtOnce(presence any) bool
+	// Push is Push of a *gate.Presence, but fails with gate.ErrNoSession if it drops the event. Call it on the player's turn.
+	Push(from troupe.Caller, presence any, event int32, data []byte) error
 	// RequestDeadline returns when the attached client of a *gate.Presence gives up the request that is running, if it
 	// has a gate.Framing.RequestTimeout. Call it on the player's turn.
 	RequestDeadline(presence any) (deadline time.Time, ok bool)
@@ -29,6 +32,17 @@ func Of(from troupe.Caller) Gates {
 	gates, _ := service.(Gates)
 	return gates
 }
+
+// Push is Gates.Push, for a sender that repeats a dropped event.
+func Push(from troupe.Caller, presence any, event int32, data []byte) error {
+	gates := Of(from)
+	if gates == nil {
+		return errNoGates
+	}
+	return gates.Push(from, presence, event, data)
+}
+
+var errNoGates = errors.New("the node has not joined the gateways")
 
 // The names of the player's methods that carry commands.
 const (
