@@ -15,15 +15,16 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// As returns a context for sending durable messages from outside of actors, such as the web hook
-// of a payment:
+// As returns a context for sending durable messages from outside of actors, such as the prize that
+// an HTTP handler grants:
 //
-//	ctx := queue.As(r.Context(), "shop", order)
+//	ctx := queue.As(r.Context(), "contest", prizeID)
 //	err := game.PlayerOf(node, 42).With(ctx).DurableGrant(item, 1)
 //
 // Sends return when the queue has stored the message, or with an error, and may then be repeated: equal
-// messages with the same role and id are stored once within Config.Keep. So two equal items of one order
-// need an id each. A handler that must recognize an id for longer stores it. role names the sender in
+// messages with the same role and id are stored once within Config.Keep. A handler that must recognize an id
+// for longer, as for a payment, stores it. Two equal messages that are both meant need an id each: once a message
+// is stored, an equal one fails with troupe.ErrBadArguments in the same context. role names the sender in
 // logs and dead letters. Both may have any length and any bytes, but must not be empty.
 func (q *Queue) As(ctx context.Context, role, id string) context.Context {
 	return troupe.WithPostbox(ctx, &outside{q: q, ctx: ctx, role: role, id: id})
@@ -77,8 +78,8 @@ func (o *outside) Post(l troupe.Letter) error {
 		return err
 	}
 	if _, again := o.sent.LoadOrStore(id, nil); again {
-		o.q.log.Warn("mq: equal message sent twice with one context of As, stored once", "role", label(o.role), "id", label(o.id),
-			"to", l.To, "method", l.Method, "remedy", "if both are meant, give each an id of its own")
+		return fmt.Errorf("%w: an equal message was sent with this context of As, and only one is stored; "+
+			"give each an id of its own, or call As again for a repetition", troupe.ErrBadArguments)
 	}
 	return nil
 }

@@ -32,10 +32,10 @@ func TestAsTakesAnyID(t *testing.T) {
 		require.Empty(t, w.log.String())
 
 		to := troupe.HandleOf(w.node, troupe.Name("ledger", "c")).With(w.queue.As(t.Context(), "shop", "order"))
-		for range 2 {
-			require.NoError(t, troupe.PostDurable(to, ledgerRecord, time.Time{}, entry{}))
-		}
-		require.Contains(t, w.log.String(), "give each an id of its own")
+		require.NoError(t, troupe.PostDurable(to, ledgerRecord, time.Time{}, entry{}))
+		err := troupe.PostDurable(to, ledgerRecord, time.Time{}, entry{})
+		require.ErrorIs(t, err, troupe.ErrBadArguments)
+		require.ErrorContains(t, err, "give each an id of its own")
 	})
 }
 

@@ -521,8 +521,9 @@ func TestOutside(t *testing.T) {
 	require.NoError(t, err)
 	require.ElementsMatch(t, []string{"mailer7", "ranking7"}, []string{<-got, <-got})
 
-	ctx := p.queue.As(t.Context(), "shop", "order 5.1")
-	for range 3 { // the payment's web hook is called again
+	var ctx context.Context
+	for range 3 { // the request is repeated
+		ctx = p.queue.As(t.Context(), "shop", "order 5.1")
 		require.NoError(t, troupe.PostDurable(troupe.HandleOf(p.node, troupe.ID("box", 2)).With(ctx), boxTake, time.Time{}, note{Text: "sword"}))
 	}
 	require.NoError(t, troupe.PostDurable(troupe.HandleOf(p.node, troupe.ID("box", 2)).With(ctx), boxTake, time.Time{}, note{Text: "shield"}))
