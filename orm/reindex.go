@@ -22,8 +22,8 @@ import (
 // Reindex recomputes the columns of all indexed fields from the documents. Open does this only for
 // a newly indexed field.
 //
-// Call Reindex once, after the last node of the previous release has stopped, if a rolling upgrade
-// has added an index or if an upgrade function changes the value of an indexed field. Until then,
+// Call Reindex once, after the last node of the previous release has stopped, if an upgrade function
+// changes the value of an indexed field. Without package server, also call it if a rolling upgrade has added an index. Until then,
 // Find and Count use stale column values for documents that have not been saved since, and Count can
 // include deleted ones. Reindex reads every document of the types that have an index, writes the rows
 // with stale values, and blocks. Actors continue to run.

@@ -269,6 +269,9 @@ func (s *Server) start(ctx context.Context) error {
 	}
 	s.clock.start(ctx)
 	s.startPurge()
+	if s.db != nil && s.cfg.Node.Cluster != nil {
+		s.Go(s.fillClusterIndexes)
+	}
 	// Players are served last, but until the gateway has drained: its clients log in again.
 	begin := s.serveSite(&s.public)
 	if err := s.runPhase(ctx, func(p Part) phase { return p.Start }); err != nil {

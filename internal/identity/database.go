@@ -31,13 +31,16 @@ const FullRemedy = "close other clients, raise the server's limit, or lower pool
 // ErrFull is in the error of a request for which the database server has had no connection.
 var ErrFull = errors.New("the database server has no free connection; " + FullRemedy)
 
-// RequestTimeout limits each request of a Database to its store, except in Create and FillIndexes.
+// RequestTimeout limits each request of a Database to its store, except in Create and in the filling of indexes.
 const RequestTimeout = 10 * time.Second
+
+// ErrInterfered reports that another node has written a record at the same time.
+var ErrInterfered = errors.New("another node has written the record")
 
 // ErrClosed reports that the Database has been closed.
 var ErrClosed = errors.New("the database is closed")
 
-// Database is implemented by package orm. Any goroutine may call the methods. Except for Create, Scan and FillIndexes, they
+// Database is implemented by package orm. Any goroutine may call the methods. Except for Create, Scan and the filling of indexes, they
 // use a connection of their own, and so do not wait for the loads and saves of actors.
 type Database interface {
 	// Shared reports whether the store is made for several processes. Other stores get no heartbeats.
@@ -69,6 +72,9 @@ type Database interface {
 	// FillIndexes refills the tables with an index that the previous holder of the Lease lacked, or has not finished
 	// filling. predecessor is its Lease.Indexes, and not empty. It can block for minutes.
 	FillIndexes(ctx context.Context, predecessor string) error
+	// FillClusterIndexes records the indexes of a node, and refills those that a former member lacked, if that falls
+	// to this node. It reports whether all of the node's indexes are filled. It can block for minutes.
+	FillClusterIndexes(ctx context.Context, node string, members func() []string) (done bool, err error)
 }
 
 // requestGrace is enough for a few round trips to a distant database.
