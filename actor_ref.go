@@ -31,10 +31,15 @@ type Ref struct {
 // keys cost no allocation anywhere; prefer them on hot paths.
 func ID(kind string, id int64) Ref { return Ref{Kind: kind, ID: id} }
 
-// Name returns the Ref of the actor of that kind with a string key. The empty
-// string is not a key: Name(kind, "") is the same as ID(kind, 0). Messages to a virtual
+// Name returns the Ref of the actor of that kind with a string key. The empty string is not a key: Name
+// then returns the zero Ref, whose messages fail with ErrNoActor. Messages to a virtual
 // actor of a cluster are refused with ErrBadArguments if its key has more than 1,024 bytes.
-func Name(kind, name string) Ref { return Ref{Kind: kind, Name: name} }
+func Name(kind, name string) Ref {
+	if name == "" {
+		return Ref{}
+	}
+	return Ref{Kind: kind, Name: name}
+}
 
 // maxKeyBytes is the longest string key that the metadata store takes.
 const maxKeyBytes = 1 << 10

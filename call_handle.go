@@ -136,21 +136,10 @@ func (h Handle) opened() (s sending) {
 	return s
 }
 
-// HandleNamed is HandleOf for a string key. An empty name refers to the actor with the integer
-// key 0, as in Name. That is usually a mistake, so the node logs a warning once per kind.
+// HandleNamed is HandleOf for a string key; see Name.
 //
 // Used by generated code; applications rarely need it.
-func HandleNamed(from Caller, kind, name string) Handle {
-	h := HandleOf(from, Name(kind, name))
-	if name != "" {
-		return h
-	}
-	if s := h.opened(); s.kind != nil && !s.kind.emptyNameLogged.Swap(true) {
-		s.node.log.Warn("troupe: empty actor name refers to the actor with ID 0", "actor", s.ref,
-			"remedy", "Key is empty for an actor with an integer key; refer to it by its Ref, as in PlayerAt(p, p.Ref())")
-	}
-	return h
-}
+func HandleNamed(from Caller, kind, name string) Handle { return HandleOf(from, Name(kind, name)) }
 
 // Ref returns the Ref of the handle's actor.
 //

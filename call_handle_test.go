@@ -36,16 +36,13 @@ func TestNilCallersAndZeroActors(t *testing.T) {
 	require.ErrorIs(t, err, ErrNoActor)
 }
 
-func TestEmptyNameWarnsOnce(t *testing.T) {
+func TestEmptyNameIsRefused(t *testing.T) {
 	n := startNode(t, Config{}, Virtual[counter]("counter"))
 	require.Equal(t, Name("counter", "a"), HandleNamed(n, "counter", "a").Ref())
-	require.Equal(t, ID("unknown", 0), HandleNamed(n, "unknown", "").Ref())
-	require.Empty(t, n.Inspect().Faults())
-	require.Equal(t, ID("counter", 0), HandleNamed(n, "counter", "").Ref())
-	first := n.Inspect().Faults()
-	require.Len(t, first, 1)
-	HandleNamed(n, "counter", "")
-	require.Equal(t, first, n.Inspect().Faults())
+	require.True(t, HandleNamed(n, "counter", "").Ref().IsZero())
+	require.ErrorIs(t, n.Call(bg, Name("counter", ""), "Add", nil, 1), ErrNoActor)
+	require.ErrorIs(t, n.Send(Name("counter", ""), "Add", 1), ErrNoActor)
+	require.NoError(t, n.Call(bg, ID("counter", 0), "Add", nil, 1))
 }
 
 func TestHandlesKeepTheirRefAndCompareEqual(t *testing.T) {
