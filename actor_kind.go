@@ -14,6 +14,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/core/lru"
 	"github.com/troupe-go/troupe/internal/docfield"
+	"github.com/troupe-go/troupe/internal/loglimit"
 	"github.com/troupe-go/troupe/internal/promoted"
 	"github.com/troupe-go/troupe/internal/syncmap"
 )
@@ -30,8 +31,7 @@ type ActorPtr[T any] interface {
 }
 
 // Kind describes an actor type to Register. Virtual, Local, Stub, Singleton and Pool create
-// kinds. Use only letters, digits, '.', '_' and '-' in the name, because the text form of a Ref
-// uses '/', '@' and quotes as separators; see ParseRef.
+// kinds. Register refuses a name with '/', '@' or quotes, which are separators in the text form of a Ref.
 type Kind struct {
 	name   string
 	class  kindClass
@@ -229,8 +229,9 @@ type kind struct {
 	noOutboxLogged atomic.Bool
 	// nextRefusalLog is the node time from which warnOfRefusal logs again.
 	nextRefusalLog atomic.Int64
-	// emptyNameLogged limits the warning of HandleNamed to one per kind.
-	emptyNameLogged atomic.Bool
+	// oneWayLog limits the lines of mailbox_oneway.go.
+	oneWayLog loglimit.Limiter
+	isLibrary bool // see isLibraryActor
 	// direct is true unless the overflow policy is DropOldest. A send can then push straight into the
 	// mailbox.
 	direct   bool
@@ -265,14 +266,12 @@ func newKindOf(n *Node, k Kind) (*kind, error) {
 	if err := kd.configure(); err != nil {
 		return nil, err
 	}
-	if strings.ContainsAny(k.name, `/@"`) { // only a warning, because stored keys may already contain the name
-		n.log.Warn("troupe: kind name contains '/', '@' or quotes, so its Refs are ambiguous as text",
-			"kind", k.name)
-	}
 	if err := checkType(k.typ, k.create); err != nil {
 		return nil, err
 	}
-	warnOfLostHooks(kd)
+	if err := checkLostHooks(k.typ); err != nil {
+		return nil, err
+	}
 	methods, err := findMethods(k.typ)
 	if err != nil {
 		return nil, err
@@ -300,6 +299,7 @@ func newKindOf(n *Node, k Kind) (*kind, error) {
 	kd.byNumber[takeMethod.Number] = takeMethod.untyped()
 	kd.byNumber[takePartitionMethod.Number] = takePartitionMethod.untyped()
 	kd.byNumber[visitAllMethod.Number] = visitAllMethod.untyped()
+	kd.isLibrary = isLibraryActor(k.typ.Elem())
 	kd.documents = docfield.Of(k.typ)
 	kd.documentTypes = docfield.PersistentTypes(kd.documents)
 	kd.documentCheck = docfield.NewChecker(k.typ, kd.documents)
@@ -338,6 +338,10 @@ func (k *kind) numberByName() {
 func (k *kind) configure() error {
 	if k.name == "" || k.create == nil {
 		return fmt.Errorf("%w: a kind needs a name and a constructor such as Virtual", ErrBadConfig)
+	}
+	if strings.ContainsAny(k.name, `/@"`) {
+		return fmt.Errorf("%w: kind %q: a name must not contain '/', '@' or quotes; rename the kind, "+
+			"and keep its documents with orm.Config.FormerKinds", ErrBadConfig, k.name)
 	}
 	c := kindConfig{
 		limit: DefaultMailboxLimit, limitBytes: DefaultMailboxBytes, budget: defaultBudget,
@@ -487,17 +491,22 @@ func checkType(t reflect.Type, create func() ActorHolder) error {
 	return nil
 }
 
-// warnOfLostHooks logs the hooks of embedded types that Go does not promote. Releases accepted such kinds.
-func warnOfLostHooks(k *kind) {
+// checkLostHooks refuses the hooks of embedded types that Go does not promote. t is a pointer to the struct.
+func checkLostHooks(t reflect.Type) error {
 	for _, hook := range slices.Sorted(maps.Keys(hooks)) {
-		for _, path := range promoted.Lost(k.typ.Elem(), hook) {
+		var lost []string
+		for _, path := range promoted.Lost(t.Elem(), hook) {
 			isPlaceholder := path[len(path)-1].Type.PkgPath() == reflect.TypeFor[Actor]().PkgPath()+"/gate/room"
 			if !isPlaceholder {
-				k.node.log.Warn("troupe: hook of an embedded type never runs", "kind", k.name, "hook", path.String()+"."+hook,
-					"remedy", fmt.Sprintf("declare %s on %v, and call the hook of each embedded type in it", hook, k.typ))
+				lost = append(lost, path.String()+"."+hook)
 			}
 		}
+		if len(lost) > 0 {
+			return fmt.Errorf("%w: %v: %s would never run: declare %s on %v, and call the hook of each embedded type in it",
+				ErrBadHandler, t.Elem(), strings.Join(lost, " and "), hook, t)
+		}
 	}
+	return nil
 }
 
 // embedsByValue reports whether the actor's struct embeds Actor, and not a pointer to it.

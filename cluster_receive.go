@@ -311,7 +311,7 @@ func (cl *cluster) samplePeerLimiters(now int64) {
 // lost reports a one-way message between nodes that does not reach its target.
 func (k *kind) lost(to Ref, method int32, err error) {
 	k.count(CountDropUnreachable, 1)
-	k.node.deadLetter(DeadLetter{To: to, Method: deadLetterMethod(method), Reason: err})
+	k.dropOneWay(method, DeadLetter{To: to, Method: deadLetterMethod(method), Reason: err})
 }
 
 // lostFrame is lost for a message that is not decoded. It ignores a topicTouch; see isTopicTouch.

@@ -86,7 +86,8 @@
 // A first reading can skip them:
 //
 //   - Generated code: [Handle], [HandleOf], [Invoke], [InvokeAsync], [Post], [Broadcast],
-//     [PostDurable], [WithdrawDurable], [StepOf], [RunIfStored], [Method], [MethodInfo], [AnyMethod], [Dispatcher].
+//     [PostDurable], [WithdrawDurable], [StepOf], [RunIfStored], [RunAtomicOrDurable],
+//     [Method], [MethodInfo], [AnyMethod], [Dispatcher].
 //   - Tests and operations tools: [Node.Inspect], [Inspector], [Lookout],
 //     [ActorInfo], [Argument], [Busy], [Document], [Fault], [Message], [Running], [Text].
 //   - Durable messages in packages mq and orm: [Postbox], [WithPostbox], [Carrier], [Letter],

@@ -365,6 +365,26 @@ func takeIn(ctx context.Context, self any, args *takeArgs, reply *Taken) error {
 	return err
 }
 
+// RunAtomicOrDurable is RunAtomic for a handler that is also durable. For a durable message, it only calls
+// handler: a failed attempt leaves no change anyway, and the write follows with the message's receipt.
+//
+// Used by generated code; applications rarely need it.
+func RunAtomicOrDurable(ctx context.Context, actor ActorHolder, handler func(ctx context.Context) error) error {
+	if c := actor.actorBase().cell; c != nil && isTakingLetters(c.turn) {
+		return handler(ctx)
+	}
+	return RunAtomic(ctx, actor, handler)
+}
+
+// isTakingLetters reports whether t, which may be nil, runs takeIn.
+func isTakingLetters(t *runner) bool {
+	if t == nil || t.at == nil {
+		return false
+	}
+	number := t.at.m.Info().Number
+	return number == takeNumber || number == takePartitionNumber
+}
+
 // refuseDurable is the result of a delivery to an actor without an outbox. It counts as a failed
 // handler, so that the message is retried and then becomes a dead letter with this reason.
 func (c *cell) refuseDurable(letters []Arrival) (taken Taken) {
@@ -403,6 +423,9 @@ func (k *kind) open(ctx context.Context, self any, a *Arrival) error {
 	if !m.Info().Durable {
 		return fmt.Errorf("%w: %s.%s does not accept durable messages: mark it //troupe:durable", ErrAccess, k.name, a.Method)
 	}
+	if !m.Info().Existing && isErased(self.(ActorHolder).actorBase().cell) {
+		return &hopeless{errErased}
+	}
 	var e envelope
 	var err error
 	if a.JSON {
@@ -415,8 +438,8 @@ func (k *kind) open(ctx context.Context, self any, a *Arrival) error {
 	}
 	reply, err := m.invoke(ctx, self, &e, nil)
 	m.putReply(reply)
-	if err == errNotStored { //nolint:errorlint // a wrapped one is the result of a call that the handler has made
-		return nil
+	if isUndeliverable(err) {
+		return &hopeless{err}
 	}
 	return err
 }

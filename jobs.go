@@ -195,17 +195,16 @@ type visitor struct {
 var errVisitEnded = errors.New("troupe: the visit needs no commit")
 
 // wrap returns the participant of a transaction. w is nil unless the transaction is a visit.
-func (w *visitor) wrap(p txn.Participant) txn.Participant {
+func (w *visitor) wrap(p txn.Participant) (txn.Participant, error) {
 	docs := p.(txn.Visitable) // package orm has the only implementation
 	if w == nil {
-		docs.KeepActivation()
-		return p
+		return p, docs.KeepActivation()
 	}
 	if w.offline {
 		docs = docs.InBackground()
 	}
 	w.Visitable = docs
-	return w
+	return w, nil
 }
 
 // Begin implements txn.Participant.

@@ -748,13 +748,18 @@ func (k *kind) discard(to Ref, e *envelope, reason Counter, err error) {
 		return
 	}
 	k.count(reason, 1)
-	name := e.m.Info().Name
-	letter := DeadLetter{To: to, Method: name, Reason: err}
+	handler := e.m.Info()
+	letter := DeadLetter{To: to, Method: handler.Name, Reason: err}
 	if e.meta != nil {
 		letter.From = e.meta.from
 	}
+	isCall := e.isCall()
 	e.refused(err)
-	k.node.deadLetter(letter)
+	if isCall {
+		k.node.deadLetter(letter)
+	} else {
+		k.dropOneWay(handler.Number, letter)
+	}
 }
 
 // refused reports err to the caller that waits for e, if there is one, and releases e.

@@ -617,7 +617,7 @@ func (c *cell) serve(t *runner, e *envelope) {
 			e.m.putReply(reply)
 		}
 		if err != nil {
-			logOneWayFailure(c, e, err)
+			logOneWayFailure(c, e, m, err)
 		}
 		return
 	}
@@ -655,15 +655,11 @@ func (c *cell) serve(t *runner, e *envelope) {
 	}
 	waits := m.call != nil || m.remote != nil
 	if err != nil && !waits {
-		logOneWayFailure(c, e, err)
+		logOneWayFailure(c, e, m, err)
 	}
 	if waits || reply != nil {
 		answer(e.m, m, reply, err)
 	}
-}
-
-func logOneWayFailure(c *cell, e *envelope, err error) {
-	c.kind.node.log.Debug("troupe: one-way message failed", "to", c.ref(), "method", e.m.Info().Name, "err", err)
 }
 
 // count runs a turn that begins while a hot fix is applied. A message that another turn waits

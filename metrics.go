@@ -116,7 +116,7 @@ type DeadLetter struct {
 	// nodes do. A local one-way message does only between the virtual actors and shards of a cluster.
 	From Ref
 	// Reason is one of the sentinel errors: ErrActorStopped, ErrMailboxFull,
-	// ErrTimeout, ErrPoison, ErrActivation, ErrUnreachable, ErrFenced, ErrStopped, ErrBackpressure.
+	// ErrTimeout, ErrPoison, ErrActivation, ErrUnreachable, ErrFenced, ErrStopped, ErrBackpressure, ErrNoActor.
 	Reason error
 }
 

@@ -227,6 +227,9 @@ func (n *Node) Start(ctx context.Context) error {
 }
 
 func (n *Node) startLocked(ctx context.Context) (err error) {
+	if err := checkOutboxes(n); err != nil {
+		return err
+	}
 	n.findDatabases()
 	n.findSavers()
 	if n.cluster != nil {

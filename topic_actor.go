@@ -314,8 +314,9 @@ func (c *cell) publishOwn(topic string, codec *wire.Codec, message reflect.Value
 			if errors.Is(err, ErrBackpressure) {
 				reason = CountDropFull
 			}
-			n.kindOf(s.Actor.Kind).count(reason, 1)
-			n.deadLetter(DeadLetter{To: s.Actor, Method: topicMessageMethod.Name, From: owner, Reason: err})
+			k := n.kindOf(s.Actor.Kind)
+			k.count(reason, 1)
+			k.dropOneWay(topicMessageNumber, DeadLetter{To: s.Actor, Method: topicMessageMethod.Name, From: owner, Reason: err})
 		}
 	}
 	return nil

@@ -282,7 +282,7 @@ func (c *cell) onTopicMessage(ctx context.Context, m *topicMessage) {
 		}
 		if err := f.handle(ctx, m); err != nil {
 			c.kind.count(CountDropUnreachable, 1) // as for arguments that cannot be decoded
-			c.kind.node.deadLetter(DeadLetter{To: c.ref(), Method: topicMessageMethod.Name, From: m.Owner, Reason: err})
+			c.kind.dropOneWay(topicMessageNumber, DeadLetter{To: c.ref(), Method: topicMessageMethod.Name, From: m.Owner, Reason: err})
 		}
 	}
 }

@@ -50,7 +50,9 @@ func (p *participation) begin(ctx context.Context, request *txRequest) (Step, er
 		err = docs.AwaitWrites(ctx)
 	}
 	if err == nil {
-		docs = request.visitor.wrap(docs)
+		docs, err = request.visitor.wrap(docs)
+	}
+	if err == nil {
 		err = docs.Begin(ctx)
 	}
 	if err == nil {

@@ -72,6 +72,10 @@ func (c *cell) activate(t *runner) bool {
 	t.meta = t.env.meta
 	err := c.runActivate()
 	t.meta = nil
+	if errors.Is(err, wakeup.ErrErased) {
+		refuseErased(c, t)
+		return false
+	}
 	if err != nil {
 		c.kind.count(CountActivationErrors, 1)
 		k.node.repeats.Log(k.node.log, slog.LevelWarn, "activation of "+k.name, "troupe: activation failed", "actor", c.ref(), "err", err)

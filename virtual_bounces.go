@@ -54,22 +54,3 @@ func adoptBounces(t *runner, a *Arrival) (restore func()) {
 	t.meta = delivery.withBounces(bounces)
 	return func() { t.meta = delivery }
 }
-
-// endBounces returns the error for a message that has reached maxBounces. The queue dead-letters a durable one.
-func endBounces(c *cell) error {
-	m, n := c.turn.meta, c.kind.node
-	method := (*causes)(c).Cause().Handler
-	n.log.Warn("troupe: message bounces between missing actors, dead-lettering it", "to", c.ref(), "method", method)
-	if isOneWay := m.call == nil && m.remote == nil; isOneWay {
-		c.kind.count(CountDropUnreachable, 1)
-		n.deadLetter(DeadLetter{To: c.ref(), Method: method, From: m.from, Reason: errBounces})
-	}
-	return &hopeless{errBounces}
-}
-
-// warnOfDroppedReturn logs a fallback's message that ends at a missing actor without a fallback.
-func warnOfDroppedReturn(c *cell) {
-	message := (*causes)(c).Cause()
-	c.kind.node.log.Warn("troupe: message of a fallback dropped, its receiver does not exist either",
-		"to", c.ref(), "method", message.Handler, "from", message.From)
-}

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MIT
 
-// Activations that must not create an actor: those that the library causes (see orm/actor.go), handlers with
-// the directive //troupe:existing (see orm/existing.go), and the erasure by package account. An erasure ends
-// the instance, because a timer or OnDeactivate would otherwise create the documents again.
+// Activations that must not create an actor: those that the library causes (see orm/actor.go), and handlers with
+// the directive //troupe:existing (see orm/existing.go).
 
 package troupe
 
@@ -148,9 +147,14 @@ func endProvisional(c *cell) {
 
 var errNotStored = fmt.Errorf("%w: it has no stored document, and the handler does not create one", ErrNoActor)
 
+// isUndeliverable reports whether a handler has not run because its receiver is missing.
+func isUndeliverable(err error) bool {
+	return err == errNotStored || err == errBounces //nolint:errorlint // a wrapped one is the result of a call that the handler has made
+}
+
 // RunIfStored runs handler on the actor's turn if the actor is stored, or will be with its next save.
-// Otherwise it runs fallback. Without a fallback, a call fails with ErrNoActor, and a durable message
-// is dropped. RunIfStored implements the directive //troupe:existing, together with MethodInfo.Existing.
+// Otherwise it runs fallback. Without a fallback, a call fails with ErrNoActor, and any other message
+// becomes a dead letter. RunIfStored implements the directive //troupe:existing, together with MethodInfo.Existing.
 //
 // The durable messages of fallback are sent, but the actor is not created. InStep is true in fallback,
 // and OnActivate may have ended at its Load. After 8 fallbacks in a row, a message that still finds
@@ -186,13 +190,10 @@ func RunIfStored(ctx context.Context, actor ActorHolder, handler, fallback func(
 	}
 	bounces := bouncesIn(c)
 	switch {
-	case fallback == nil && bounces > 0:
-		warnOfDroppedReturn(c)
-		return errNotStored
 	case fallback == nil:
 		return errNotStored
 	case bounces >= maxBounces:
-		return endBounces(c)
+		return errBounces
 	}
 	// A call back would run on an instance whose changes are discarded.
 	x := c.extra()
@@ -228,55 +229,4 @@ func (k *kind) firstCreating(letters []Arrival) int {
 		}
 	}
 	return 0
-}
-
-// registerErasure adds wakeup.EraseMethod to a virtual kind that has the handler for it.
-func registerErasure(k *kind) error {
-	handler, ok := k.byName[wakeup.EraseHandler]
-	if !ok || k.class != classVirtual {
-		return nil
-	}
-	method := &Method[struct{}, struct{}]{
-		Name: wakeup.EraseHandler, Number: eraseNumber,
-		Invoke: func(ctx context.Context, self any, _, _ *struct{}) error {
-			c := self.(ActorHolder).actorBase().cell
-			e, err := handler.setArgs(nil)
-			if err != nil {
-				return err
-			}
-			reply, err := handler.invoke(ctx, c.actor, &e, nil)
-			if reply != nil {
-				handler.putReply(reply)
-			}
-			if err == nil && c.actor == self { // a reentrant handler can outlast its instance
-				endIfDeleted(c)
-			}
-			return err
-		},
-	}
-	if handler.Info().Access == AccessSystem {
-		method.Access = AccessSystem
-	}
-	m := method.untyped()
-	k.byName[wakeup.EraseMethod], k.byNumber[eraseNumber] = m, m
-	return m.prepare()
-}
-
-// endIfDeleted ends the instance before its next message, unless one of its documents is left.
-func endIfDeleted(c *cell) {
-	x := c.extra()
-	var all []wakeup.Erasable
-	for _, a := range x.attachments {
-		if documents, ok := a.(wakeup.Erasable); ok {
-			if !documents.Deleted() {
-				return
-			}
-			all = append(all, documents)
-		}
-	}
-	x.wakeup = new(wakeup.Visit)
-	for _, documents := range all {
-		documents.StayDeleted(x.wakeup)
-	}
-	c.pushSystem(func(c *cell) { c.whenLeaseLive(endProvisional) })
 }

@@ -128,7 +128,7 @@ func (v playerVerifier) VerifyPlayer(ctx context.Context, who gate.Identity) err
 	if player != a.Player(Character{Player: player.ID, Key: player.Name}) {
 		return nil
 	}
-	r, err := a.readPlayer(ctx, player)
+	r, err := a.readPlayer(ctx, player, a.read)
 	if err != nil || r.Version == 0 {
 		return err
 	}

@@ -14,7 +14,6 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/account"
 	"github.com/troupe-go/troupe/history"
-	"github.com/troupe-go/troupe/internal/wakeup"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
@@ -132,16 +131,5 @@ func TestTimersAndHooksLeaveAnErasedPlayerDeleted(t *testing.T) {
 		for e, err := range history.All(t.Context(), server.Of(w.Node(0)).DB(), time.Time{}, time.Time{}) {
 			t.Fatal("history entry:", e, err)
 		}
-	})
-}
-
-func TestMessageBehindAnErasureIsSaved(t *testing.T) {
-	runGame(t, 1, account.Config{}, farm, func(t *testing.T, w *world) {
-		node, player := w.Node(0), troupe.ID("player", 1)
-		for _, method := range []string{"Harvest", wakeup.EraseMethod, "Harvest"} {
-			require.NoError(t, node.Send(player, method))
-		}
-		require.NoError(t, node.Call(t.Context(), player, "Harvest", nil))
-		require.Contains(t, w.store.Documents("album")["player/1"], `"Count":2`)
 	})
 }

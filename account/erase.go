@@ -9,6 +9,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -263,6 +264,19 @@ func (a *Accounts) erasePlayer(ctx context.Context, player troupe.Ref) error {
 	}
 	_, err = history.Erase(ctx, a.db, player)
 	return err
+}
+
+// isErased implements wakeup.IsErased. The record of an erased account stays, and keeps its characters.
+func (a *Accounts) isErased(ctx context.Context, player troupe.Ref) (bool, error) {
+	if player.Kind != a.cfg.Kind {
+		return false, nil
+	}
+	r, err := a.readPlayer(ctx, player, a.readRecent)
+	if err != nil {
+		return false, fmt.Errorf("account: check whether %v is erased: %w", player, err)
+	}
+	isCharacter := slices.ContainsFunc(r.Characters, func(c Character) bool { return a.Player(c) == player })
+	return isCharacter && (r.Erasing || r.Erased != 0), nil
 }
 
 func (a *Accounts) eraseEntries(ctx context.Context, player troupe.Ref) error {

@@ -84,7 +84,7 @@ func (a *Accounts) createImported(ctx context.Context, next record) (*record, er
 // readImported returns the stored record of the first character, and the characters that have no account.
 func (a *Accounts) readImported(ctx context.Context, next *record) (first *record, missing []Character, _ error) {
 	for _, c := range next.Characters {
-		r, err := a.readPlayer(ctx, a.Player(c))
+		r, err := a.readPlayer(ctx, a.Player(c), a.read)
 		if err != nil {
 			return nil, nil, err
 		}

@@ -82,6 +82,7 @@ func (a *Accounts) setup(ctx context.Context, s *server.Server) (err error) {
 	a.hasher.cost, a.hasher.slots = cost{a.cfg.HashKiB, a.cfg.HashPasses}, make(chan struct{}, a.cfg.Hashes)
 	a.recent.open(a.node, a.db)
 	troupe.Provide(a.node, a)
+	troupe.Provide[wakeup.IsErased[troupe.Ref]](a.node, a.isErased)
 	s.Share(a)
 	s.Share(directory{a})
 	s.Share(playerVerifier{a})
@@ -186,12 +187,13 @@ func (a *Accounts) ByPlayer(ctx context.Context, player troupe.Ref) (Account, er
 	if player != a.Player(Character{Player: player.ID, Key: player.Name}) {
 		return Account{}, ErrNotFound
 	}
-	return describe(a.readPlayer(ctx, player))
+	return describe(a.readPlayer(ctx, player, a.read))
 }
 
-func (a *Accounts) readPlayer(ctx context.Context, player troupe.Ref) (*record, error) {
+// readPlayer returns the record of a character's account. read is Accounts.read or readRecent.
+func (a *Accounts) readPlayer(ctx context.Context, player troupe.Ref, read func(context.Context, int64) (*record, error)) (*record, error) {
 	if player.Name == "" && player.ID%2 == 0 { // see newID
-		r, err := a.read(ctx, player.ID)
+		r, err := read(ctx, player.ID)
 		if err != nil || r.Version != 0 {
 			return r, err
 		}

@@ -140,7 +140,7 @@ func (d directory) Characters(ctx context.Context, actor troupe.Ref) ([]troupe.R
 	if actor.Kind != a.cfg.Kind {
 		return nil, nil
 	}
-	r, err := a.readPlayer(ctx, actor) // also finds an erased account
+	r, err := a.readPlayer(ctx, actor, a.read) // also finds an erased account
 	if err != nil || r.Version == 0 {
 		return nil, err
 	}

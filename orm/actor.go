@@ -49,7 +49,7 @@ func (u *unit) Deleted() bool {
 // StayDeleted implements wakeup.Erasable.
 func (u *unit) StayDeleted(w *wakeup.Visit) {
 	if w.State == nil {
-		w.State = &visit{provisional: true, deleted: true}
+		w.State = &visit{provisional: true, deleted: true, erased: true}
 	}
 	u.visit = w.State.(*visit)
 	for _, b := range u.docs {
@@ -133,6 +133,7 @@ type visit struct {
 	cause       wakeup.Cause
 	provisional bool
 	deleted     bool // the actor was not stored at its first load
+	erased      bool // the visit never becomes an ordinary activation; see erased.go
 	// pretends makes Doc.Exists true until OnActivate returns, so that code for new actors does not run.
 	pretends bool
 	// held has the durable messages that a deleted actor has sent through mail.
@@ -145,9 +146,9 @@ type visit struct {
 // Provisional reports whether the visit creates no documents. v may be nil.
 func (v *visit) Provisional() bool { return v != nil && v.provisional }
 
-// keep turns a provisional visit into an ordinary activation. v may be nil.
+// keep turns a provisional visit into an ordinary activation, unless the actor is erased. v may be nil.
 func (v *visit) keep() {
-	if !v.Provisional() {
+	if !v.Provisional() || v.erased {
 		return
 	}
 	v.provisional, v.pretends = false, false
@@ -182,19 +183,34 @@ func (u *unit) keepIfChanged() {
 }
 
 // KeepActivation implements txn.Visitable.
-func (p *participant) KeepActivation() { p.unit.visit.keep() }
+func (p *participant) KeepActivation() error {
+	v := p.unit.visit
+	if v.keep(); v.Provisional() {
+		return errErased
+	}
+	return nil
+}
 
 // joinVisit adds a document that has just been loaded to the owner's visit, if there is one.
 func (u *unit) joinVisit(ctx context.Context, b *binding) error {
+	erased, err := u.isErased(ctx, b)
+	if err != nil {
+		return err
+	}
 	if w := wakeup.From(ctx); w != nil && w.Actor == u.owner.Ref() {
 		if w.State == nil {
 			v, err := u.beginVisit(ctx, w, b)
 			if err != nil {
 				return err
 			}
+			if erased {
+				v.provisional, v.deleted, v.erased, w.Erased = true, true, true, true
+			}
 			w.State = v
 		}
 		u.visit = w.State.(*visit)
+	} else if erased {
+		return errErased
 	}
 	switch {
 	case !u.visit.Provisional():

@@ -128,7 +128,7 @@ type donorScript struct {
 }
 
 func (*donor) TroupeMethods() []troupe.AnyMethod {
-	return []troupe.AnyMethod{donorRefund, donorGift, donorBroken, donorRun, donorErase, donorBook, donorBounce, donorToss}
+	return []troupe.AnyMethod{donorRefund, donorGift, donorBroken, donorRun, donorErase, donorBook, donorBounce, donorToss, donorPrize}
 }
 
 func donorOf(from troupe.Caller, id int64) troupe.Handle {
@@ -245,7 +245,7 @@ func TestActiveActorWithoutDocumentIsNotStored(t *testing.T) {
 		require.NoError(t, err)
 		time.Sleep(10 * time.Minute)
 		require.Equal(t, map[int64]int64{1: startingGold - 1, 2: 15}, w.stored())
-		require.Empty(t, w.queue.Dead())
+		require.Len(t, w.queue.Dead(), 1, "the refund for donor 3")
 	})
 }
 
@@ -335,7 +335,7 @@ func TestGiftBetweenMissingActorsBecomesADeadLetter(t *testing.T) {
 		time.Sleep(3 * time.Minute)
 		require.Len(t, w.queue.Dead(), 2)
 		require.Contains(t, w.queue.Dead()[0].Reason, "no receiver 9 times in a row")
-		require.Contains(t, w.log.String(), "bounces between missing actors")
+		require.Contains(t, w.log.String(), "no receiver 9 times in a row")
 		require.Equal(t, []string{"donor/1"}, w.rows())
 		require.Empty(t, w.stored())
 	})
@@ -353,7 +353,7 @@ func TestOneWayGiftBetweenMissingActorsBecomesADeadLetter(t *testing.T) {
 		}
 		time.Sleep(time.Minute)
 		require.EqualValues(t, pairs, w.deadLetters.Load())
-		require.Contains(t, w.log.String(), "bounces between missing actors")
+		require.Contains(t, w.log.String(), "no receiver 9 times in a row")
 		require.Empty(t, w.rows())
 	})
 }
@@ -370,11 +370,25 @@ func TestGiftReturnsThroughItsOwnHandler(t *testing.T) {
 	})
 }
 
-func TestRefundForAMissingActorIsLogged(t *testing.T) {
+func TestMessageForAMissingActorIsADeadLetter(t *testing.T) {
 	withDonorCluster(t, func(t *testing.T, w *donorCluster) {
-		_, err := troupe.Invoke(t.Context(), donorOf(w.node, 2), donorGift, donation{From: 1, Gold: 7})
+		w.create(1)
+		require.NoError(t, w.give(1, 2, donorRefund, "a gift"))
+		require.NoError(t, w.run(1, func(_ context.Context, d *donor) error {
+			return troupe.PostDurable(donorOf(d, 2), donorRefund, time.Now().Add(time.Minute), donation{Note: "a reminder"})
+		}))
+		_, err := troupe.Invoke(t.Context(), donorOf(w.node, 3), donorGift, donation{From: 4, Gold: 7, Note: "the refund of a fallback"})
 		require.NoError(t, err)
+		require.NoError(t, troupe.Post(donorOf(w.node, 2), donorRefund, donation{Note: "a one-way message"}))
 		time.Sleep(10 * time.Second)
-		require.Regexp(t, `message of a fallback dropped.* to=donor/1 method=Refund from=donor/2`, w.log.String())
+		require.Len(t, w.queue.Dead(), 2, "no retry can help")
+		time.Sleep(3 * time.Minute)
+		require.Len(t, w.queue.Dead(), 3)
+		for _, dead := range w.queue.Dead() {
+			require.Contains(t, dead.Reason, "no stored document")
+		}
+		require.EqualValues(t, 1, w.deadLetters.Load())
+		require.Regexp(t, `one-way message dropped.* to=donor/2 method=Refund`, w.log.String())
+		require.Equal(t, []string{"donor/1"}, w.rows())
 	})
 }

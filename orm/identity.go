@@ -6,6 +6,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"reflect"
+	"slices"
 
 	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/internal/private"
@@ -38,6 +41,9 @@ func (s *identityStore) Shared() bool {
 	_, ok := s.db.store.(TokenStore)
 	return ok
 }
+
+// DocumentTypes implements docfield.Registry.
+func (s *identityStore) DocumentTypes() []reflect.Type { return slices.Collect(maps.Keys(s.db.types)) }
 
 func (s *identityStore) CloseIdle() { s.conns.CloseIdle() }
 

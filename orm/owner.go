@@ -104,6 +104,12 @@ func (db *DB) RefOf(key string) (troupe.Ref, bool) {
 	place, id, _ := strings.Cut(key, "/")
 	var ref troupe.Ref
 	ref.Kind, ref.Node, _ = strings.Cut(place, "@")
+	for _, was := range db.cfg.FormerKinds { // unlike a current name, it can contain the separators
+		rest, ok := strings.CutPrefix(key, was+"/")
+		if ok && isActorKey(rest) && len(was) > len(ref.Kind) {
+			ref, id = troupe.Ref{Kind: was}, rest
+		}
+	}
 	if now, ok := formerOf(db.cfg.FormerKinds, ref.Kind); ok {
 		ref.Kind = now
 	}

@@ -260,7 +260,7 @@ func (db *DB) checkShared(owner Owner, key string) error {
 		}
 		id, ok := strings.CutPrefix(key, name+"/")
 		if ok && kind != ref.Kind && isActorKey(id) {
-			return fmt.Errorf("%w: the document key of %v collides with %s of the kind %q: name kinds without '/' and '@', or use LoadKey",
+			return fmt.Errorf("%w: the document key of %v collides with %s of the kind %q: choose another key, or use LoadKey",
 				ErrKey, ref, strings.TrimPrefix(id, "@"), kind)
 		}
 	}

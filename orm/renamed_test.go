@@ -154,13 +154,14 @@ func TestRenamedNode(t *testing.T) {
 // TestKindsShareKeys: of two actors of different kinds whose documents would be one, the
 // second is refused, and others of the same kinds are not.
 func TestKindsShareKeys(t *testing.T) {
-	db := openDB(t, ormtest.NewMemory(), orm.Config{Types: []*orm.Type{playerType, itemsType}, Logger: quiet()})
+	former := map[string]string{"player": "game/player", "vip": "game/@vip"}
+	db := openDB(t, ormtest.NewMemory(), orm.Config{Types: []*orm.Type{playerType, itemsType}, FormerKinds: former, Logger: quiet()})
 	node, err := troupe.New(troupe.Config{Logger: quiet()})
 	if err != nil {
 		t.Fatal(err)
 	}
 	troupe.Provide(node, db)
-	err = node.Register(troupe.Virtual[keeper]("game"), troupe.Virtual[keeper]("game/player"), troupe.Virtual[keeper]("game/@vip"))
+	err = node.Register(troupe.Virtual[keeper]("game"), troupe.Virtual[keeper]("player"), troupe.Virtual[keeper]("vip"))
 	if err == nil {
 		err = node.Start(t.Context())
 	}
@@ -169,8 +170,8 @@ func TestKindsShareKeys(t *testing.T) {
 	}
 	t.Cleanup(node.Abort)
 	for i, ref := range []troupe.Ref{
-		troupe.ID("game/@vip", 7), troupe.ID("game/player", 7), troupe.ID("game", 7),
-		troupe.Name("game", "player/7"), troupe.Name("game", "vip/seven"), troupe.Name("game/player", "vip/7"),
+		troupe.ID("vip", 7), troupe.ID("player", 7), troupe.ID("game", 7),
+		troupe.Name("game", "player/7"), troupe.Name("game", "vip/seven"), troupe.Name("player", "vip/7"),
 	} {
 		var gold int64
 		if err := node.Call(t.Context(), ref, "Buy", &gold, 1, -i); err != nil || gold != int64(i) {
@@ -178,8 +179,25 @@ func TestKindsShareKeys(t *testing.T) {
 		}
 	}
 	err = node.Call(t.Context(), troupe.Name("game", "vip/7"), "Buy", nil, 1, 0)
-	if !errors.Is(err, orm.ErrKey) || !strings.Contains(err.Error(), `"game/@vip"`) {
+	if !errors.Is(err, orm.ErrKey) || !strings.Contains(err.Error(), `"vip"`) {
 		t.Errorf("got %v, want ErrKey and the other kind", err)
+	}
+}
+
+func TestKindWithSeparatorsKeepsItsDocumentsUnderANewName(t *testing.T) {
+	for _, was := range []string{"game/player", "player@eu", `"player"`} {
+		db := openDB(t, ormtest.NewMemory(), orm.Config{Types: []*orm.Type{playerType, itemsType}, FormerKinds: map[string]string{"hero": was}, Logger: quiet()})
+		node, err := troupe.New(troupe.Config{Logger: quiet()})
+		require.NoError(t, err)
+		err = node.Register(troupe.Virtual[keeper](was))
+		require.ErrorIs(t, err, troupe.ErrBadConfig)
+		require.ErrorContains(t, err, "FormerKinds")
+
+		for key, want := range map[string]troupe.Ref{was + "/7": troupe.ID("hero", 7), was + "/@a/b": troupe.Name("hero", "a/b")} {
+			got, ok := db.RefOf(key)
+			require.True(t, ok, key)
+			require.Equal(t, want, got)
+		}
 	}
 }
 

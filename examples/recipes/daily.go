@@ -21,7 +21,7 @@ func (p *Player) startDailyReset() (err error) {
 		return errors.New("resetAt never fires")
 	}
 	check := func() {
-		if p.Doc.Exists() { // a reset would create an unknown or erased player
+		if p.Doc.Exists() { // a reset would create an unknown player
 			p.resetIfDue()
 		}
 	}

@@ -66,11 +66,14 @@ func (p *Player) FriendChanged(
 // FriendGone records that this player is no longer in the other player's Added.
 //
 //troupe:durable
-//troupe:existing
+//troupe:existing else IgnoreFriend
 func (p *Player) FriendGone(_ context.Context, other int64) error {
 	delete(p.Doc.Data.AddedBy, other)
 	return nil
 }
+
+// IgnoreFriend keeps FriendGone for an erased player from becoming a dead letter.
+func (p *Player) IgnoreFriend(context.Context, int64) error { return nil }
 
 // DeclineFriend responds to a request with a removal.
 func (p *Player) DeclineFriend(_ context.Context, other int64, added bool) error {

@@ -173,7 +173,6 @@ func (b *Inbox) Expire(_ context.Context, id int64) error {
 // Erase returns the attachments of other players, and deletes the inbox with its reminders.
 //
 //troupe:durable
-//troupe:existing
 func (b *Inbox) Erase(ctx context.Context) error {
 	const batch = 100 // fits into the outbox, whatever maxMails is
 	mails := b.doc.Data.Mails

@@ -22,6 +22,12 @@ type Senders[Actor any] interface {
 	SenderOf(a *Actor) string
 }
 
+// Erasures is also implemented by a node's Resolver.
+type Erasures[Actor any] interface {
+	// IsErasing reports whether a handles the erasure of its account, or is being activated for that.
+	IsErasing(a *Actor) bool
+}
+
 // Scopes is also implemented by a node's Resolver, for code that rolls an actor's changes back.
 type Scopes[Actor any] interface {
 	// SetScope ties the functions that a passes to Future.Then from now on to s, which may be nil.

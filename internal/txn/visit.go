@@ -88,8 +88,8 @@ type Visitable interface {
 	// documents are the document types of the actor's kind.
 	Sign(ctx context.Context, v *Visit, documents []reflect.Type) (Outcome, error)
 	// KeepActivation precedes Begin of a transaction that is not a visit. All changes of the instance are
-	// saved from then on, also if it was activated for a visit.
-	KeepActivation()
+	// saved from then on, also if it was activated for a visit. It fails for an erased player.
+	KeepActivation() error
 	// InBackground returns the same participant with a Commit that does not occupy the writers of other transactions.
 	InBackground() Visitable
 	// Describe returns the documents and the unsent durable messages as a JSON object, without secrets.

@@ -52,6 +52,8 @@ type Visit struct {
 	// Interrupted is set by package orm when a load returns an error only to end OnActivate early. The visit then
 	// goes on. Incomplete is set by the node if OnActivate has ended that way, so that OnDeactivate does not run.
 	Interrupted, Incomplete bool
+	// Erased is set by package orm if the actor is an erased player. The visit then stays provisional.
+	Erased bool
 }
 
 // Provisional reports whether the instance must end before the actor's next message, because its changes are

@@ -3,9 +3,7 @@
 package clustertest
 
 import (
-	"bytes"
 	"context"
-	"log/slog"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -91,6 +89,12 @@ type (
 		MountModule
 		doc struct{ Data tamerData }
 	}
+	// carelessTamer overrides only one of the two hooks that its modules share.
+	carelessTamer struct {
+		troupe.Actor
+		PetModule
+		MountModule
+	}
 )
 
 func (*PetModule) OnActivate(context.Context) error     { return nil }
@@ -100,6 +104,8 @@ func (*MountModule) OnDeactivate(context.Context) error { return nil }
 func (*PetLimits) CheckEdit(*tamerData) error           { return nil }
 func (*MountLimits) CheckEdit(*tamerData) error         { return nil }
 func (*tamer) OnActivate(context.Context) error         { return nil }
+func (*tamer) OnDeactivate(context.Context) error       { return nil }
+func (*carelessTamer) OnActivate(context.Context) error { return nil }
 
 func (a *tamer) Feed(_ context.Context, f feeding) error {
 	a.doc.Data.Fed = f
@@ -108,13 +114,12 @@ func (a *tamer) Feed(_ context.Context, f feeding) error {
 
 func TestActorWithModules(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var log bytes.Buffer
-		n, err := troupe.New(troupe.Config{Logger: slog.New(slog.NewTextHandler(&log, nil))})
+		n, err := troupe.New(troupe.Config{})
 		require.NoError(t, err)
+		err = n.Register(troupe.Virtual[carelessTamer]("careless"))
+		require.ErrorIs(t, err, troupe.ErrBadHandler)
+		require.ErrorContains(t, err, "PetModule.OnDeactivate and MountModule.OnDeactivate would never run")
 		require.NoError(t, n.Register(troupe.Virtual[tamer]("tamer")))
-		require.Contains(t, log.String(), "PetModule.OnDeactivate")
-		require.Contains(t, log.String(), "MountModule.OnDeactivate")
-		require.NotContains(t, log.String(), "OnActivate")
 		require.NoError(t, n.Start(bg))
 		defer n.Stop(bg)
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Warnings about hooks and encodings that embedding changes. They are not errors, because releases accepted such code.
+// Checks of the hooks and encodings that embedding changes.
 
 package load
 
@@ -30,8 +30,8 @@ func (s *scanner) checkHooks(actor *types.Named) {
 			isSelected := len(selected) > 0 && slices.Equal(d.index, selected[:len(selected)-1])
 			isPlaceholder := isNamed(d.typ, model.RoomPath, "Room") || isNamed(d.typ, model.RoomPath, "Player")
 			if !isSelected && !isPlaceholder {
-				s.warnings.add(s.position(d.fields[0].Pos()),
-					"warning: %s: the hook %s%s never runs, because another embedded type or a field has that name; add a method %[1]s.%[3]s that calls it",
+				s.errs.add(s.position(d.fields[0].Pos()),
+					"%s: the hook %s%s never runs, because another embedded type or a field has that name; add a method %[1]s.%[3]s that calls it",
 					actor.Obj().Name(), d.prefix, hook)
 			}
 		}

@@ -128,8 +128,6 @@ func notAtomic(k *model.Kind, d *directives) string {
 	switch {
 	case d.step:
 		return "the transaction already saves or rolls back a step; remove the directive, or call the step from a separate atomic handler"
-	case d.durable:
-		return "a durable message has its own rules for saving and retrying; remove the directive, or move the code to a function that a separate atomic handler calls too"
 	case d.noHistory:
 		return "the changes of an atomic handler are always recorded; remove //troupe:nohistory"
 	case k.Form == model.Pool:
