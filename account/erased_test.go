@@ -16,6 +16,7 @@ import (
 	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
+	"github.com/troupe-go/troupe/troupetest"
 )
 
 const startingGold = 100
@@ -123,13 +124,15 @@ func TestErasedPlayerStaysErased(t *testing.T) {
 			if nodes > 1 {
 				testlevel.Landing(t, "minutes of a cluster's virtual time")
 			}
-			runGame(t, nodes, account.Config{}, heirs, func(t *testing.T, w *world) {
+			runCluster(t, troupetest.Config{Nodes: nodes, Disk: true}, account.Config{Realms: map[string]int{"south": 2}}, heirs, func(t *testing.T, w *world) {
 				ann, bob := w.register("ann"), w.register("bob").Account.ID
-				w.must("character", fields{"token": ann.Token})
+				for range 2 {
+					w.must("character", fields{"token": ann.Token, "realm": "south"})
+				}
 				both, err := w.accounts().Get(t.Context(), ann.Account.ID)
 				require.NoError(t, err)
 				require.Len(t, both.Characters, 2)
-				for _, id := range []int64{ann.Account.ID, bob} { // the second character is never stored
+				for _, id := range []int64{both.Characters[0].Player, bob} { // the second character is never stored
 					_, err := troupe.Invoke(t.Context(), heirOf(w.Node(0), id), heirGrant, payment{})
 					require.NoError(t, err)
 				}
@@ -143,7 +146,7 @@ func TestErasedPlayerStaysErased(t *testing.T) {
 				require.Len(t, w.store.Documents("player"), 1, "no tombstone is left")
 				w.RestartAll()
 				for node := range nodes {
-					w.requireErased(w.Node(node), bob, ann.Account.ID)
+					w.requireErased(w.Node(node), bob, both.Characters[0].Player)
 				}
 				require.Regexp(t, `one-way message dropped.* method=Grant .*the player is erased`, w.logged())
 				require.NotContains(t, w.logged(), "activation failed")

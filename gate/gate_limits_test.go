@@ -254,9 +254,8 @@ func TestTooManyHeldPushesNameTheirCause(t *testing.T) {
 		for range 4 {
 			require.NoError(t, p.Push(c.node, 1, data))
 		}
-		err := p.Push(c.node, 1, data)
-		require.ErrorIs(t, err, ErrNoSession)
-		require.ErrorContains(t, err, "8 MiB of pushes wait")
+		require.NoError(t, p.Push(c.node, 1, data))
+		require.EqualValues(t, 1, p.dropped, "the session is told of the loss")
 		require.Contains(t, log.String(), "too many pushes wait for a session")
 	})
 }

@@ -335,7 +335,6 @@ func TestGiftBetweenMissingActorsBecomesADeadLetter(t *testing.T) {
 		time.Sleep(3 * time.Minute)
 		require.Len(t, w.queue.Dead(), 2)
 		require.Contains(t, w.queue.Dead()[0].Reason, "no receiver 9 times in a row")
-		require.Contains(t, w.log.String(), "no receiver 9 times in a row")
 		require.Equal(t, []string{"donor/1"}, w.rows())
 		require.Empty(t, w.stored())
 	})

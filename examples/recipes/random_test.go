@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 )
@@ -42,6 +43,7 @@ func stories(t *testing.T, test func(t *testing.T, s *story)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			run(t, func(t *testing.T, w *world) {
 				s := &story{world: w, Rand: rand.New(rand.NewPCG(seed, 1)), clients: erased}
+				w.erased = troupe.ID("player", erased)
 				commit := s.upTo(100 * time.Millisecond)
 				w.store.Before = func(context.Context, []orm.Group) error {
 					time.Sleep(commit)

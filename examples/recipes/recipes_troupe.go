@@ -482,11 +482,10 @@ func inboxInvokeExpire(ctx context.Context, self any, args *inboxExpireArgs, _ *
 
 var inboxErase = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
-		Name:     "Erase",
-		Number:   5,
-		Access:   troupe.AccessServer,
-		Durable:  true,
-		Existing: true,
+		Name:    "Erase",
+		Number:  5,
+		Access:  troupe.AccessServer,
+		Durable: true,
 	},
 	Invoke:      inboxInvokeErase,
 	AppendArgs:  wire.AppendEmpty,
@@ -496,10 +495,8 @@ var inboxErase = troupe.Method[wire.Empty, wire.Empty]{
 }
 
 func inboxInvokeErase(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
-	return troupe.RunIfStored(ctx, self.(troupe.ActorHolder), func(ctx context.Context) (err error) {
-		err = self.(inboxHandlers).Erase(ctx)
-		return err
-	}, nil)
+	err = self.(inboxHandlers).Erase(ctx)
+	return err
 }
 
 // OnlineRef is a typed reference to one actor of kind "online".
@@ -759,6 +756,19 @@ func (r PlayerLater) DurableFriendGone(other int64) error {
 // returns the number of canceled messages. See WithdrawDurable.
 func (r PlayerRef) WithdrawFriendGone(other int64) int {
 	return troupe.WithdrawDurable(r.Handle, &playerFriendGone, playerFriendGoneArgs{Other: other})
+}
+
+// IgnoreFriend calls the handler Player.IgnoreFriend and waits for its reply.
+//
+// IgnoreFriend keeps FriendGone for an erased player from becoming a dead letter.
+func (r PlayerRef) IgnoreFriend(ctx context.Context, a0 int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerIgnoreFriend, playerIgnoreFriendArgs{A0: a0})
+	return err
+}
+
+// SendIgnoreFriend sends a one-way message to Player.IgnoreFriend without waiting.
+func (r PlayerRef) SendIgnoreFriend(a0 int64) error {
+	return troupe.Post(r.Handle, &playerIgnoreFriend, playerIgnoreFriendArgs{A0: a0})
 }
 
 // DeclineFriend calls the handler Player.DeclineFriend and waits for its reply.
@@ -1324,6 +1334,7 @@ type playerHandlers interface {
 	SetFriend(ctx context.Context, other int64, add bool) error
 	FriendChanged(ctx context.Context, other int64, added bool) error
 	FriendGone(ctx context.Context, other int64) error
+	IgnoreFriend(ctx context.Context, a0 int64) error
 	DeclineFriend(ctx context.Context, other int64, added bool) error
 	Friends(ctx context.Context) ([]Friend, error)
 	SetOnline(ctx context.Context, online bool) error
@@ -1365,7 +1376,7 @@ type playerHandlers interface {
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerClaimDaily, &playerWriteMail, &playerClaimMail, &playerGrant, &playerStatus, &playerOfferTrade, &playerAcceptTrade, &playerCancelTrade, &playerCloseOffer, &playerSwap, &playerSetFriend, &playerFriendChanged, &playerFriends, &playerSetOnline, &playerFulfill, &playerFriendGone, &playerRefund, &playerReceive, &playerCreate, &playerErase, &playerDeclineFriend, &playerRefuseOrder, &playerJoinGuild, &playerEnterGuild, &playerLeaveGuild, &playerRemoveMember, &playerExitGuild, &playerGuildMembers, &playerReceiveMail, &playerReturnMail, &playerMails, &playerClaimOffline, &playerStamina, &playerExplore, &playerOffered, &playerLastOffer, &playerWriteMailOnce, &playerExploreOnce, &playerCheckOffer}
+var playerMethods = []troupe.AnyMethod{&playerClaimDaily, &playerWriteMail, &playerClaimMail, &playerGrant, &playerStatus, &playerOfferTrade, &playerAcceptTrade, &playerCancelTrade, &playerCloseOffer, &playerSwap, &playerSetFriend, &playerFriendChanged, &playerFriends, &playerSetOnline, &playerFulfill, &playerFriendGone, &playerRefund, &playerReceive, &playerCreate, &playerErase, &playerDeclineFriend, &playerRefuseOrder, &playerJoinGuild, &playerEnterGuild, &playerLeaveGuild, &playerRemoveMember, &playerExitGuild, &playerGuildMembers, &playerReceiveMail, &playerReturnMail, &playerMails, &playerClaimOffline, &playerStamina, &playerExplore, &playerOffered, &playerLastOffer, &playerWriteMailOnce, &playerExploreOnce, &playerCheckOffer, &playerIgnoreFriend}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -1467,7 +1478,33 @@ func playerInvokeFriendGone(ctx context.Context, self any, args *playerFriendGon
 	return troupe.RunIfStored(ctx, self.(troupe.ActorHolder), func(ctx context.Context) (err error) {
 		err = self.(playerHandlers).FriendGone(ctx, args.Other)
 		return err
-	}, nil)
+	}, func(ctx context.Context) (err error) {
+		err = self.(playerHandlers).IgnoreFriend(ctx, args.Other)
+		return err
+	})
+}
+
+type playerIgnoreFriendArgs struct {
+	A0 int64 `troupe:"1"`
+}
+
+var playerIgnoreFriend = troupe.Method[playerIgnoreFriendArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "IgnoreFriend",
+		Number:   45,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"a0"},
+	},
+	Invoke:      playerInvokeIgnoreFriend,
+	AppendArgs:  playerIgnoreFriendAppendArgs,
+	ParseArgs:   playerIgnoreFriendParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeIgnoreFriend(ctx context.Context, self any, args *playerIgnoreFriendArgs, _ *wire.Empty) (err error) {
+	err = self.(playerHandlers).IgnoreFriend(ctx, args.A0)
+	return err
 }
 
 type playerDeclineFriendArgs struct {
@@ -2737,6 +2774,34 @@ func playerFriendGoneParseArgs(b []byte, m *playerFriendGoneArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerFriendGoneArgs 1:Other", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerIgnoreFriendAppendArgs(b []byte, m *playerIgnoreFriendArgs) []byte {
+	if m.A0 != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.A0))
+	}
+	return b
+}
+
+func playerIgnoreFriendParseArgs(b []byte, m *playerIgnoreFriendArgs) error {
+	*m = playerIgnoreFriendArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // A0
+			m.A0 = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerIgnoreFriendArgs 1:A0", tag, i)
 		}
 	}
 	return nil

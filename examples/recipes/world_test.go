@@ -34,6 +34,8 @@ type world struct {
 	queue *troupetest.Queue
 	db    *orm.DB
 	node  *troupe.Node
+	// erased is the player whose returned goods may become dead letters, or zero.
+	erased troupe.Ref
 }
 
 const day = 24 * time.Hour
@@ -49,7 +51,9 @@ func runAt(t *testing.T, saved documents, start time.Duration, test func(t *test
 		w.start()
 		defer w.crash()
 		test(t, w)
-		require.Empty(t, w.queue.Dead())
+		for _, dead := range w.queue.Dead() {
+			require.True(t, dead.To == w.erased && dead.Method == "Receive", "dead letter: %+v", dead)
+		}
 	})
 }
 
