@@ -14,6 +14,16 @@
 //	GA2 It gets either a reply or a failure for each request. A reply means that the request has run.
 //	GA3 A move of its actor does not end its connection.
 //
-// TestModel runs on one, three and six nodes, and TestAttachedModel on one and three.
+// TestSlips gives the players gold, and adds slips, which are mistakes in the game's code:
+//
+//	SP1 A turn that panics, or whose changes can never be saved, leaves no change, and its caller gets an error.
+//	    The same holds for an error of an atomic handler, a step, a durable message or a reminder.
+//	SP2 Any other turn is saved once, also if it returns an error. Only a crash of its own node within the flush
+//	    interval can lose it, and not after a confirmed commit.
+//	SP3 The gold adds up.
+//	SP4 A push to a player without a session is not an error.
+//	SP5 An argument or a result shares no memory with a document.
+//
+// TestModel runs on one, three and six nodes, and TestAttachedModel and TestSlips on one and three.
 // The flag -seeds sets the number of seeds, and -seed repeats one.
 package sessionmodel

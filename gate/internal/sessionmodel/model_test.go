@@ -16,8 +16,8 @@ import (
 )
 
 var (
-	seeds    = flag.Int("seeds", 0, "number of seeds of TestModel (default 3, or 1 on six nodes; 20 in the long tests)")
-	onlySeed = flag.Uint64("seed", 0, "run only this seed of TestModel")
+	seeds    = flag.Int("seeds", 0, "number of seeds of each model (default: a few, and more in the long tests)")
+	onlySeed = flag.Uint64("seed", 0, "run only this seed of each model")
 )
 
 const (

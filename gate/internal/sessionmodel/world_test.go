@@ -31,9 +31,14 @@ type world struct {
 
 // startWorld starts a standalone server, or a cluster of more than one node.
 func startWorld(t *testing.T, nodes int, seed uint64) *world {
+	return startGame(t, nodes, seed, assembly)
+}
+
+// startGame is startWorld with another assembly.
+func startGame(t *testing.T, nodes int, seed uint64, assemble func(*ledger) server.Config) *world {
 	w := &world{t: t, ledger: newLedger(), store: keptStore{Memory: ormtest.NewMemory(), down: new(atomic.Bool)}}
 	w.Servers = modelservers.Start(t, modelservers.Config{
-		Nodes: nodes, Seed: seed, Store: w.store, Server: func() server.Config { return assembly(w.ledger) },
+		Nodes: nodes, Seed: seed, Store: w.store, Server: func() server.Config { return assemble(w.ledger) },
 	})
 	t.Cleanup(w.background.Wait)
 	return w
