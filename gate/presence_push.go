@@ -140,7 +140,7 @@ func sendToPlayer(from troupe.Caller, to SessionRef, w Push) error {
 }
 
 func (p *Presence) hold(from troupe.Caller, w Push) {
-	p.waiting.pushes = append(p.waiting.pushes, w)
+	p.waiting.pushes = append(p.waiting.pushes, w.kept())
 	p.waiting.bytes += len(w.Data) + waitingOverhead
 	p.attach(from)
 }
