@@ -64,6 +64,6 @@ func TestMonsterNeedsItsChart(t *testing.T) {
 		require.NoError(t, err)
 		built.Use(tables)
 		_, err = Charts(built)
-		require.ErrorContains(t, err, "(chart): flow: no such chart")
+		require.ErrorContains(t, err, "(Chart): flow: no such chart")
 	}
 }
