@@ -21,7 +21,7 @@ var (
 	r                              *http.Request
 	e                              gate.SessionEvent
 	ann, bob, trade, accountID, id int64
-	order                          string
+	order, prizeID                 string
 	offer                          Offer
 	refs                           []troupe.Ref
 	score                          leaderboard.Score
