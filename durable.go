@@ -356,6 +356,9 @@ func takeIn(ctx context.Context, self any, args *takeArgs, reply *Taken) error {
 		defer adoptBounces(c.turn, a)()
 		c.beginChanges()
 		err := admitDurable(c, a)
+		if isErased(c) && !a.Skip && !c.kind.needsStored(a.Method) {
+			err = &hopeless{errErased}
+		}
 		if err == nil {
 			err = c.openTraced(ctx, self, a)
 		}
@@ -422,9 +425,6 @@ func (k *kind) open(ctx context.Context, self any, a *Arrival) error {
 	}
 	if !m.Info().Durable {
 		return fmt.Errorf("%w: %s.%s does not accept durable messages: mark it //troupe:durable", ErrAccess, k.name, a.Method)
-	}
-	if !m.Info().Existing && isErased(self.(ActorHolder).actorBase().cell) {
-		return &hopeless{errErased}
 	}
 	var e envelope
 	var err error

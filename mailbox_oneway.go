@@ -26,11 +26,12 @@ func logOneWayFailure(c *cell, e *envelope, m *meta, err error) {
 		k.dropOneWay(handler.Number, letter)
 		return
 	}
-	level := slog.LevelWarn
+	const text = "troupe: one-way message failed"
 	if k.isLibraryHandler(handler.Number, handler.Name) {
-		level = slog.LevelDebug
+		k.node.log.Debug(text, "to", c.ref(), "method", handler.Name, "err", err)
+		return
 	}
-	k.oneWayLog.Log(k.node.log, level, handler.Name, "troupe: one-way message failed", "to", c.ref(), "method", handler.Name, "err", err)
+	k.oneWayLog.Log(k.node.log, slog.LevelWarn, handler.Name, text, "to", c.ref(), "method", handler.Name, "err", err)
 }
 
 // dropOneWay is Node.deadLetter for a message whose sender gets no error. number is that of its handler.
