@@ -16,7 +16,6 @@ import (
 	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
-	"github.com/troupe-go/troupe/troupetest"
 )
 
 const startingGold = 100
@@ -124,7 +123,7 @@ func TestErasedPlayerStaysErased(t *testing.T) {
 			if nodes > 1 {
 				testlevel.Landing(t, "minutes of a cluster's virtual time")
 			}
-			runCluster(t, troupetest.Config{Nodes: nodes, Disk: true}, account.Config{Realms: map[string]int{"south": 2}}, heirs, func(t *testing.T, w *world) {
+			runGame(t, nodes, account.Config{Realms: map[string]int{"south": 2}}, heirs, func(t *testing.T, w *world) {
 				ann, bob := w.register("ann"), w.register("bob").Account.ID
 				for range 2 {
 					w.must("character", fields{"token": ann.Token, "realm": "south"})
@@ -144,7 +143,9 @@ func TestErasedPlayerStaysErased(t *testing.T) {
 				}
 				time.Sleep(3 * time.Minute)
 				require.Len(t, w.store.Documents("player"), 1, "no tombstone is left")
-				w.RestartAll()
+				w.Stop(0)
+				w.Restart(0)
+				time.Sleep(10 * time.Second)
 				for node := range nodes {
 					w.requireErased(w.Node(node), bob, both.Characters[0].Player)
 				}

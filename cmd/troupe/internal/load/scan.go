@@ -63,7 +63,7 @@ func (s *scanner) scan() *model.Package {
 			s.marked(p, obj)
 		}
 	}
-	sort.Slice(p.Kinds, func(i, j int) bool { return p.Kinds[i].Name < p.Kinds[j].Name })
+	sort.SliceStable(p.Kinds, func(i, j int) bool { return p.Kinds[i].Name < p.Kinds[j].Name })
 	for i := 1; i < len(p.Kinds); i++ {
 		if a, b := p.Kinds[i-1], p.Kinds[i]; a.Name == b.Name {
 			s.errs.add(b.Pos, "types %s and %s are both kind %q; name one with //troupe:kind", a.Type, b.Type, a.Name)
