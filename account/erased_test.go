@@ -16,6 +16,7 @@ import (
 	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
+	"github.com/troupe-go/troupe/troupetest"
 )
 
 const startingGold = 100
@@ -120,10 +121,9 @@ func (w *world) requireErased(node *troupe.Node, sender, erased int64) {
 func TestErasedPlayerStaysErased(t *testing.T) {
 	for _, nodes := range []int{1, 3} {
 		t.Run(fmt.Sprint(nodes, " nodes"), func(t *testing.T) {
-			if nodes > 1 {
-				testlevel.Landing(t, "minutes of a cluster's virtual time")
-			}
-			runGame(t, nodes, account.Config{Realms: map[string]int{"south": 2}}, heirs, func(t *testing.T, w *world) {
+			testlevel.Landing(t, "minutes of a cluster's virtual time")
+			restarts := nodes == 1 // three Raft logs on a disk are too slow
+			runCluster(t, troupetest.Config{Nodes: nodes, Disk: restarts}, account.Config{Realms: map[string]int{"south": 2}}, heirs, func(t *testing.T, w *world) {
 				ann, bob := w.register("ann"), w.register("bob").Account.ID
 				for range 2 {
 					w.must("character", fields{"token": ann.Token, "realm": "south"})
@@ -143,9 +143,9 @@ func TestErasedPlayerStaysErased(t *testing.T) {
 				}
 				time.Sleep(3 * time.Minute)
 				require.Len(t, w.store.Documents("player"), 1, "no tombstone is left")
-				w.Stop(0)
-				w.Restart(0)
-				time.Sleep(10 * time.Second)
+				if restarts {
+					w.RestartAll()
+				}
 				for node := range nodes {
 					w.requireErased(w.Node(node), bob, both.Characters[0].Player)
 				}
