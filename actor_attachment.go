@@ -8,7 +8,6 @@ package troupe
 import (
 	"cmp"
 	"fmt"
-	"log/slog"
 	"math"
 	"unsafe"
 
@@ -132,8 +131,7 @@ func refuseUnsaved(c *cell, err error) error {
 func checkAllDocuments(c *cell) {
 	for _, problem := range unsavedDocuments(c, math.MaxInt) {
 		n := c.kind.node
-		n.repeats.Log(n.log, slog.LevelError, "unsaved document of "+c.kind.name, "troupe: an actor has ended with changes that no save can write",
-			"actor", c.ref(), "err", unsavedError(c, problem))
+		n.repeats.Error(n.log, "troupe: an actor has ended with changes that no save can write", "actor", c.ref(), "err", unsavedError(c, problem))
 	}
 }
 

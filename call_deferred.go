@@ -5,6 +5,7 @@
 package troupe
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -42,7 +43,7 @@ func (r Reply[R]) Send(result R) error {
 	}
 	reply := r.state.method.emptyReply()
 	*(*R)(r.state.method.resultsIn(reply)) = result
-	return r.state.respond(reply, r.state.isolate(reply))
+	return r.state.respond(reply, cmp.Or(r.state.checkChanges(), r.state.isolate(reply)))
 }
 
 // Fail responds with an error, as if the handler had returned it. It fails like Send, and if err is nil.
@@ -115,6 +116,14 @@ func deferReply(c *cell, result reflect.Type) (*deferredReply, error) {
 	}
 	x.replies = append(x.replies, r)
 	return r, nil
+}
+
+// checkChanges keeps a response from confirming changes that the end of the running turn will undo.
+func (r *deferredReply) checkChanges() error {
+	if r.inHandler || !r.cell.observed { // the end of the handler checks them before the response
+		return nil
+	}
+	return r.cell.checkChanges()
 }
 
 // keepSpan makes s, which may be nil, last until the response or the caller's deadline, which is 0 for the default.

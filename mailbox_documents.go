@@ -7,7 +7,6 @@ package troupe
 
 import (
 	"fmt"
-	"log/slog"
 
 	"github.com/troupe-go/troupe/internal/cause"
 )
@@ -36,7 +35,14 @@ func (c *cell) beginObserved() {
 // runChanges runs fn as a turn for which no caller waits.
 func (c *cell) runChanges(fn func()) {
 	c.beginChanges()
+	hasReturned := false
+	defer func() {
+		if !hasReturned { // after a panic or runtime.Goexit
+			c.undoChanges()
+		}
+	}()
 	fn()
+	hasReturned = true
 	_ = c.keepChanges() // it logs the error
 }
 
@@ -73,7 +79,7 @@ func (c *cell) checkChanges() error {
 
 func (c *cell) logUndone(err error) {
 	n := c.kind.node
-	n.repeats.Log(n.log, slog.LevelError, "undone turn of "+c.kind.name, "troupe: turn undone, its changes cannot be saved",
+	n.repeats.Error(n.log, "troupe: turn undone, its changes cannot be saved",
 		"actor", c.ref(), "method", (*causes)(c).code().Handler, "err", err)
 }
 

@@ -465,7 +465,6 @@ func (c *cell) runOnDeactivate(ctx context.Context, d Deactivator) (err error) {
 	defer func() {
 		if v := recover(); v != nil {
 			err = newPanicError(c, "OnDeactivate", v)
-			c.undoChanges()
 		}
 	}()
 	c.runChanges(func() { err = d.OnDeactivate(ctx) })

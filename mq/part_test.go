@@ -19,6 +19,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/mq"
+	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/troupetest"
@@ -115,7 +116,10 @@ func TestPartRefusesTakenPorts(t *testing.T) {
 }
 
 // unreachable cannot be activated, so its messages stay pending.
-type unreachable struct{ troupe.Actor }
+type unreachable struct {
+	troupe.Actor
+	Doc orm.Doc[struct{ Outbox orm.Outbox }]
+}
 
 func (*unreachable) OnActivate(context.Context) error { return errors.New("the document is damaged") }
 

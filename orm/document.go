@@ -349,6 +349,7 @@ func (d *docCore) Save(ctx context.Context, data unsafe.Pointer) error {
 // save saves all documents of the owner, in a span that includes the wait for the group commit.
 func (d *docCore) save(ctx context.Context, operation string, data unsafe.Pointer) error {
 	if err := d.doc.checkCopy(data); err != nil {
+		d.unit.turn.hasSavedCopy = d.unit.turn.running
 		return err
 	}
 	if d.unit.defersSaves(ctx, d.doc) {

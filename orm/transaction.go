@@ -349,7 +349,7 @@ func (p *participant) markSent() {
 	for _, w := range p.writes {
 		w.doc.stale = true // until markSent, in case a watcher panics (O4)
 	}
-	p.unit.keepChanges()
+	p.unit.keepWritten()
 	defer p.unit.noteWrite()
 	for _, w := range p.writes {
 		w.doc.markSent(w.data)

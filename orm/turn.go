@@ -30,6 +30,8 @@ type turnState struct {
 	running bool
 	// isAttempt means that the turn handles a durable message, and has not written yet.
 	isAttempt bool
+	// hasSavedCopy means that the turn has called Save of a changed copy of a Doc.
+	hasSavedCopy bool
 	// hasKeptChanges is for Interrupt.
 	hasKeptChanges bool
 	// quietFlushes counts the flushes since the last turn.
@@ -39,6 +41,8 @@ type turnState struct {
 // A baseline is the state of a document before the running turn. Only an actor that has run recently has one.
 type baseline struct {
 	snapshot *shadow.Snapshot
+	// image is nil outside of an attempt, and for a type without caches. A retry must not find the cache of a failed attempt.
+	image *shadow.Image
 	// isCurrent means that no code of the game has run since the snapshot was compared with the document.
 	isCurrent bool
 	// isCompared means that changed and maxBytes are the result of binding.compare for the ending turn.
@@ -92,6 +96,11 @@ func (u *unit) BeginTurn() {
 func (u *unit) beginAttempt() {
 	u.turn.running, u.turn.isAttempt = false, true
 	u.BeginTurn()
+	for _, b := range u.docs {
+		if b.typ.hasCaches {
+			b.baseline.image = b.typ.plan.Capture(b.live)
+		}
+	}
 }
 
 // takeBaselines gives a baseline to each document that needs one.
@@ -115,7 +124,7 @@ func (u *unit) takeBaselines() {
 // mark notes the part of a baseline that is outside of its snapshot.
 func (u *unit) mark(b *binding) {
 	was := b.baseline
-	was.isCurrent, was.isCompared = false, false
+	was.isCurrent, was.isCompared, was.image = false, false, nil
 	was.remove, was.isAbsent, was.stored = b.remove, !b.exists && !b.stale, b.stored
 	if b.history != nil {
 		was.entries = b.history.count
@@ -173,6 +182,9 @@ func (u *unit) CheckTurn() error {
 	if !u.turn.running || !u.turn.undoes {
 		return nil
 	}
+	if u.turn.hasSavedCopy {
+		return errCopied
+	}
 	for _, b := range u.docs {
 		if b.compare(); !b.baseline.changed {
 			continue
@@ -209,7 +221,17 @@ func (u *unit) keepChanges() {
 	}
 }
 
-// noteWrite follows keepChanges when the present state has joined a write, and can no longer be undone.
+// keepWritten is keepChanges within a turn, whose documents may have changed since a CheckTurn.
+func (u *unit) keepWritten() {
+	for _, b := range u.docs {
+		if b.baseline != nil {
+			b.baseline.isCompared = false
+		}
+	}
+	u.keepChanges()
+}
+
+// noteWrite follows keepWritten when the present state has joined a write, and can no longer be undone.
 func (u *unit) noteWrite() {
 	u.turn.isAttempt = false
 	for _, b := range u.docs {
@@ -234,13 +256,13 @@ func (u *unit) KeepTurn(noHistoryHandler string) {
 }
 
 func (u *unit) endTurn() {
-	u.turn.running, u.turn.isAttempt, u.turn.quietFlushes = false, false, 0
+	u.turn.running, u.turn.isAttempt, u.turn.hasSavedCopy, u.turn.quietFlushes = false, false, false, 0
 	if !u.turn.undoes {
 		u.dropBaselines()
 	}
 	for _, b := range u.docs {
 		if b.baseline != nil {
-			b.baseline.isCurrent = true
+			b.baseline.isCurrent, b.baseline.image = true, nil
 		}
 	}
 }
@@ -263,6 +285,9 @@ func (u *unit) UndoTurn() {
 
 func (u *unit) undo(b *binding) {
 	was := b.baseline
+	if was.image != nil {
+		was.image.Restore()
+	}
 	was.snapshot.Undo()
 	was.isCompared = false
 	b.remove, b.stored = was.remove, was.stored
@@ -311,7 +336,7 @@ func (u *unit) Interrupt() (resume func()) {
 		}
 		baselines[b], b.baseline, b.maxBytes = b.baseline, nil, unknownSize
 	}
-	u.turn.running, u.turn.isAttempt, u.turn.hasKeptChanges = false, false, false
+	u.turn = turnState{undoes: outer.undoes}
 	sent := u.sentLetters()
 	return func() {
 		resumeHistory()
@@ -322,7 +347,7 @@ func (u *unit) Interrupt() (resume func()) {
 			}
 			u.db.releaseBaseline(was)
 		}
-		u.turn.hasKeptChanges = isKept || outer.hasKeptChanges
+		u.turn.hasKeptChanges, u.turn.hasSavedCopy = isKept || outer.hasKeptChanges, outer.hasSavedCopy
 		u.turn.running, u.turn.isAttempt = !isKept, outer.isAttempt && !isKept
 		u.BeginTurn()
 		u.takeBaselines()
@@ -353,6 +378,15 @@ func (b *binding) Stale() { b.stale = true }
 
 // isOverwritten reports whether the game has assigned to the Doc, so that its Data no longer belongs to its key.
 func (b *binding) isOverwritten() bool { return b.holder != nil && b.holder.doc != b }
+
+// isChangedByOverwriting also finds an assignment that has replaced unsaved turns with the stored value.
+func (b *binding) isChangedByOverwriting() bool {
+	if b.baseline == nil || !b.isOverwritten() {
+		return false
+	}
+	b.compare()
+	return b.baseline.changed
+}
 
 func (b *binding) overwrittenError() error {
 	return fmt.Errorf("save %s %s: %w: its Doc was overwritten, or moved within a slice; call Release first, and keep pointers in slices",

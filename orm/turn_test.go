@@ -7,6 +7,7 @@ import (
 	"errors"
 	"log/slog"
 	"reflect"
+	"runtime"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -27,6 +28,8 @@ type gamblerData struct {
 	Deck   []string
 	Next   *gamblerLink
 	Outbox orm.Outbox
+	// Owned indexes Deck.
+	Owned map[string]bool `orm:"-"`
 }
 
 type gamblerLink struct{ Next *gamblerLink }
@@ -239,12 +242,16 @@ func TestSlipUndoesOnlyItsOwnTurn(t *testing.T) {
 	}
 }
 
+// assignDoc is an assignment that go vet would refuse.
+func assignDoc(to, from *orm.Doc[gamblerData]) {
+	reflect.ValueOf(to).Elem().Set(reflect.ValueOf(from).Elem())
+}
+
 func TestOldCopyDoesNotFailLaterTurns(t *testing.T) {
-	assign := func(to, from *orm.Doc[gamblerData]) { reflect.ValueOf(to).Elem().Set(reflect.ValueOf(from).Elem()) }
 	for name, gold := range map[string]int64{"changed once": 100, "never changed": 0} {
 		withGamblers(t, name, func(t *testing.T, w *gamblers) {
 			change := func(_ context.Context, g *gambler) error { g.backup.Data.Gold += gold; return nil }
-			err := w.run(func(ctx context.Context, g *gambler) error { assign(&g.backup, &g.doc); return change(ctx, g) })
+			err := w.run(func(ctx context.Context, g *gambler) error { assignDoc(&g.backup, &g.doc); return change(ctx, g) })
 			require.Equal(t, gold != 0, errors.Is(err, troupe.ErrBadHandler), err)
 			w.win(1)
 			require.Equal(t, gold != 0, errors.Is(w.run(change), troupe.ErrBadHandler))
@@ -253,8 +260,8 @@ func TestOldCopyDoesNotFailLaterTurns(t *testing.T) {
 		})
 	}
 	withGamblers(t, "assigned back", func(t *testing.T, w *gamblers) {
-		require.NoError(t, w.run(func(_ context.Context, g *gambler) error { assign(&g.backup, &g.doc); return nil }))
-		require.NoError(t, w.run(func(_ context.Context, g *gambler) error { assign(&g.doc, &g.backup); return g.win(1) }))
+		require.NoError(t, w.run(func(_ context.Context, g *gambler) error { assignDoc(&g.backup, &g.doc); return nil }))
+		require.NoError(t, w.run(func(_ context.Context, g *gambler) error { assignDoc(&g.doc, &g.backup); return g.win(1) }))
 		w.win(10)
 		w.requireWins(2, 11)
 	})
@@ -372,6 +379,76 @@ func TestFailedAttemptLeavesNoChange(t *testing.T) {
 			require.Len(t, w.store.Documents("gambler_history"), 4, "two wins, each with an entry of the gambler and of the bookmaker")
 		})
 	}
+}
+
+func TestFailedAttemptRestoresACache(t *testing.T) {
+	withGamblers(t, "index", func(t *testing.T, w *gamblers) {
+		require.NoError(t, w.run(func(_ context.Context, g *gambler) error { g.doc.Data.Owned = map[string]bool{}; return nil }))
+		results := []error{errDown, nil}
+		w.deliver(func(_ context.Context, g *gambler) (err error) {
+			if d := &g.doc.Data; !d.Owned["ace"] {
+				d.Owned["ace"], d.Deck = true, append(d.Deck, "ace")
+			}
+			err, results = results[0], results[1:]
+			return err
+		})
+		time.Sleep(time.Hour)
+		require.Equal(t, []string{"ace"}, w.stored(gamblerRef).Deck)
+	})
+}
+
+func TestDeferredReplyDoesNotConfirmAnUndoneTurn(t *testing.T) {
+	withGamblers(t, "timer", func(t *testing.T, w *gamblers) {
+		w.win(1)
+		require.ErrorIs(t, w.run(func(_ context.Context, g *gambler) error {
+			reply, err := troupe.DeferReply[struct{}](g)
+			g.After(time.Millisecond, func(context.Context) {
+				slips["oversized"].make(g)
+				require.NoError(t, errors.Join(g.win(100), reply.Send(struct{}{})))
+			})
+			return err
+		}), orm.ErrTooLarge)
+		w.requireWins(1, 1)
+	})
+}
+
+func TestGoexitIsUndone(t *testing.T) {
+	withGamblers(t, "Do", func(t *testing.T, w *gamblers) {
+		w.win(1)
+		require.NoError(t, w.run(func(_ context.Context, g *gambler) error {
+			return g.Do(func(context.Context) {
+				require.NoError(t, g.win(100))
+				runtime.Goexit()
+			})
+		}))
+		w.requireWins(1, 1)
+	})
+}
+
+func TestSaveOfALocalCopyFailsItsTurn(t *testing.T) {
+	withGamblers(t, "copy", func(t *testing.T, w *gamblers) {
+		w.win(1)
+		require.ErrorIs(t, w.run(func(ctx context.Context, g *gambler) error {
+			require.NoError(t, g.win(100))
+			local := new(orm.Doc[gamblerData])
+			assignDoc(local, &g.doc)
+			local.Data.Gold++
+			return local.Save(ctx)
+		}), orm.ErrNotLoaded)
+		w.win(10)
+		w.requireWins(2, 11)
+	})
+}
+
+func TestAtomicHandlerCannotOverwriteUnsavedTurns(t *testing.T) {
+	withGamblers(t, "never stored", func(t *testing.T, w *gamblers) {
+		require.NoError(t, w.run(func(_ context.Context, g *gambler) error { g.doc.Data.Gold = 50; return nil }))
+		require.ErrorIs(t, w.run(func(ctx context.Context, g *gambler) error {
+			return troupe.RunAtomic(ctx, g, func(context.Context) error { g.doc = orm.Doc[gamblerData]{}; return nil })
+		}), orm.ErrNotLoaded)
+		time.Sleep(time.Hour)
+		require.EqualValues(t, 50, w.stored(gamblerRef).Gold)
+	})
 }
 
 func TestAttemptThatHasCommittedIsNotRepeated(t *testing.T) {

@@ -26,6 +26,8 @@ type Type struct {
 	shortLived bool
 	// flushEvery is set by FlushEvery, and 0 otherwise.
 	flushEvery time.Duration
+	// hasCaches reports that a field that is not stored refers to memory.
+	hasCaches bool
 
 	plan      *shadow.Plan
 	snapshots *shadow.Snapshots
@@ -101,6 +103,7 @@ func newType(name string, goType reflect.Type, options []TypeOption) *Type {
 	t.fail(t.makeTable())
 	t.fail(t.findMarked())
 	t.fail(t.checkShortLived())
+	t.hasCaches = t.plan.HasUnstoredMemory()
 	if offset, _, ok := t.outbox(); ok { // the mailer has the original of that field
 		t.snapshots = t.plan.Snapshots(offset, unsafe.Sizeof(Outbox{}))
 	} else {

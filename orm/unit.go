@@ -141,7 +141,7 @@ func (b *binding) changed() bool {
 	if b.visit.Provisional() && !b.exists && !b.hasFallbackMail {
 		return false
 	}
-	if b.stale || b.history.hasUnsent() {
+	if b.stale || b.history.hasUnsent() || b.isChangedByOverwriting() {
 		return true
 	}
 	unchanged := b.filter(forSave)
@@ -288,7 +288,7 @@ func (u *unit) collect(since time.Time, over *job) (*job, error) {
 	if err != nil {
 		return nil, err
 	}
-	u.keepChanges()
+	u.keepWritten()
 	defer u.noteWrite()
 	if j == nil {
 		return nil, nil

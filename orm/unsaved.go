@@ -84,11 +84,16 @@ func (b *binding) checkCopy(data unsafe.Pointer) error {
 	if data == b.live || !docfield.Differ(b.typ.goType, data, b.live) {
 		return nil
 	}
-	return fmt.Errorf("save %s %s: %w: the Doc was copied or moved after its load; keep a pointer to it", b.typ.name, b.key, ErrNotLoaded)
+	return fmt.Errorf("save %s %s: %w", b.typ.name, b.key, errCopied)
 }
+
+var errCopied = fmt.Errorf("%w: the Doc was copied or moved after its load; keep a pointer to it", ErrNotLoaded)
 
 // checkOtherDocuments returns an error if the owner has changed a document that is in no unit.
 func (u *unit) checkOtherDocuments() error {
+	if u.turn.hasSavedCopy && u.turn.undoes {
+		return errCopied
+	}
 	if instances, hosted := troupe.Service[private.Instances](u.actor); hosted && u.turn.undoes && !u.gone.Load() {
 		return instances.CheckDocuments(u.actor)
 	}

@@ -44,7 +44,7 @@ type Observer interface {
 	Bind(source Source)
 	// BeginTurn precedes the code of the game. It does nothing within a turn.
 	BeginTurn()
-	// CheckTurn returns the reason why the changes of the turn can never be saved. KeepTurn or UndoTurn follows at once.
+	// CheckTurn returns the reason why the changes of the turn can never be saved. It must precede KeepTurn.
 	CheckTurn() error
 	// KeepTurn ends the turn, and records its changes in the history. noHistoryHandler is the name of a handler
 	// that is marked //troupe:nohistory, or "".

@@ -68,6 +68,7 @@ const checkPlayers = "the log names the actors and the cause; check whether play
 // is logged without one. It is constant.
 var Losses = map[string]string{
 	"orm: an actor has ended, and its last changes are lost":                 checkPlayers,
+	"troupe: an actor has ended with changes that no save can write":         checkPlayers,
 	"troupe: moving actors to nodes that can save, unsaved changes are lost": checkPlayers,
 	"troupe: actor dropped with unsaved changes or without its OnDeactivate": checkPlayers,
 

@@ -37,6 +37,22 @@ type reachField struct {
 // leads reports whether values of the type refer to memory that an Image captures.
 func (r *reach) leads() bool { return r.elem != nil || len(r.parts) > 0 || r.cases != nil }
 
+// HasUnstoredMemory reports whether an Image also has memory behind fields that are not stored. p is a result of Compile.
+func (p *Plan) HasUnstoredMemory() bool { return p.reach.leadsToUnstored(make(map[*reach]bool)) }
+
+func (r *reach) leadsToUnstored(seen map[*reach]bool) bool {
+	if r == nil || seen[r] {
+		return false
+	}
+	seen[r] = true
+	for _, f := range r.parts {
+		if f.unstored && f.reach.leads() || f.reach.leadsToUnstored(seen) {
+			return true
+		}
+	}
+	return r.elem.leadsToUnstored(seen)
+}
+
 // reachKey identifies a reach. home is the package of the innermost enclosing stored struct, whose
 // unexported fields may be followed.
 type reachKey struct {

@@ -159,7 +159,7 @@ func (s *Snapshot) isAssigned(f *snapshotField) bool {
 }
 
 // Compare reports whether the value may have changed. growth bounds the bytes by which its encoding has grown. The
-// value must not change until the next call of Keep or Undo.
+// value must not change between the last call of Compare and Keep.
 func (s *Snapshot) Compare() (changed bool, growth int64) {
 	own := &s.own
 	own.discardChanges(&s.of.ownRecords)
@@ -170,7 +170,7 @@ func (s *Snapshot) Compare() (changed bool, growth int64) {
 	ownChanged := changed
 	for i, f := range s.of.fields {
 		p := &s.fields[i]
-		if p.differs {
+		if p.differs || p.isReplaced || len(p.patches.list) > 0 {
 			p.discardChanges(&f.records)
 		}
 		if ownChanged && s.isAssigned(f) || p.record != nil && !p.record.findPatches(&p.patches) {

@@ -3,6 +3,7 @@
 package codec
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -88,16 +89,42 @@ func parseTime(s string) (time.Time, error) {
 		year = y
 		s = fmt.Sprintf("%04d%s", 2000+(year%400+400)%400, s[end:]) // the calendar is the same
 	}
-	t, bad := time.Parse("2006-01-02T15:04:05.999999999Z07:00:00", s)
-	if bad != nil {
-		if t, bad = time.Parse(time.RFC3339Nano, s); bad != nil {
-			return t, err
+	clock, zone, ok := cutOffset(s)
+	t, bad := time.Parse("2006-01-02T15:04:05.999999999", clock)
+	if !ok || bad != nil {
+		return time.Time{}, err
+	}
+	return time.Date(cmp.Or(year, t.Year()), t.Month(), t.Day(), t.Hour(), t.Minute(), t.Second(), t.Nanosecond(), zone), nil
+}
+
+// cutOffset splits a time before its offset. Unlike time.Parse, it accepts each offset that package time can
+// format, such as +25:00 and +00:00:-30.
+func cutOffset(s string) (clock string, zone *time.Location, ok bool) {
+	if clock, isUTC := strings.CutSuffix(s, "Z"); isUTC {
+		return clock, time.UTC, true
+	}
+	_, afterDate, _ := strings.Cut(s, "T")
+	sign := strings.IndexAny(afterDate, "+-")
+	if sign < 0 {
+		return "", nil, false
+	}
+	sign += len(s) - len(afterDate)
+	parts := strings.Split(s[sign+1:], ":")
+	if len(parts) == 2 {
+		parts = append(parts, "0")
+	}
+	offset := 0
+	for _, part := range parts {
+		n, err := strconv.Atoi(part)
+		if err != nil {
+			return "", nil, false
 		}
+		offset = 60*offset + n
 	}
-	if year != 0 {
-		t = time.Date(year, t.Month(), t.Day(), t.Hour(), t.Minute(), t.Second(), t.Nanosecond(), t.Location())
+	if s[sign] == '-' {
+		offset = -offset
 	}
-	return t, nil
+	return s[:sign], time.FixedZone("", offset), len(parts) == 3
 }
 
 // ianaName returns the name of t's zone if looking it up gives t's offset back.
