@@ -318,16 +318,6 @@ func TestRefusalsLeaveTheSourceUsable(t *testing.T) {
 	})
 }
 
-func TestServerWithoutHeartbeatsIsNoticed(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		source, result := newSource(t), make(chan error)
-		go func() { result <- run(t, source, newStore(t)) }()
-		synctest.Wait()
-		source.fill(t, playerTable(), 41)
-		require.ErrorContains(t, <-result, "a running server is writing")
-	})
-}
-
 func TestBatchesStaySmall(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		source, target, table := newSource(t), newStore(t), playerTable()

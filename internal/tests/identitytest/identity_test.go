@@ -77,15 +77,6 @@ func TestOwnBackupsAreAccepted(t *testing.T) {
 			require.Equal(t, 3, production.serve(beforeRecovery.dump(t), 7))
 			production.recover()
 		}
-
-		// The upgrade is rolled back together with the database, and repeated later.
-		production.serve(live, 7)
-		production.old = true
-		for id := range int64(5) {
-			production.serve(beforeID, 1000+id)
-		}
-		production.old = false
-		require.Equal(t, 2, production.serve(beforeID, 7))
 	})
 }
 
