@@ -198,7 +198,7 @@ func TestBudgetOfClusterSignIn(t *testing.T) {
 			Setup: func(_ int, n *troupe.Node) { troupetest.NewQueue(t).Join(n) },
 		})
 		w.earn(w.play(w.device("")))
-		require.EqualValues(t, 8, store.requests.Load(), "insert the account and read it 4 times; read, fence and save the player")
+		require.EqualValues(t, 9, store.requests.Load(), "insert the account and read it 5 times; read, fence and save the player")
 	})
 }
 

@@ -74,8 +74,8 @@ func TestRoundTrips(t *testing.T) {
 				returning[p], disturbed = m.roundTrips, m.disturbed
 			}
 		}
-		first.check(t, "a new guest", 9)
-		returning.check(t, "a player who is not in memory", 7)
+		first.check(t, "a new guest", 10)
+		returning.check(t, "a player who is not in memory", 8) // like the guest, it is not stored, so its load checks for an erasure
 		active.check(t, "an active player", 5)
 	})
 }
