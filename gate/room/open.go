@@ -124,15 +124,15 @@ func hasOpened(ctx context.Context, from troupe.Caller, room troupe.Ref, m openR
 
 func checkOpening(from troupe.Caller, room troupe.Ref, m openRequest) error {
 	svc, err := serviceOf(from)
-	if err == nil {
+	if err == nil && !room.IsZero() { // an empty key makes the zero Ref
 		err = svc.checkMode(room.Kind, m.Mode)
 	}
 	switch {
 	case err != nil:
 		return err
 	case !isKey(room.Name):
-		return fmt.Errorf("%w: a room needs a string key of 1 to %d bytes without control characters, as in troupe.Name(%q, key)",
-			troupe.ErrBadArguments, maxNameBytes, room.Kind)
+		return fmt.Errorf("%w: a room needs a string key of 1 to %d bytes without control characters, as in troupe.Name(kind, key)",
+			troupe.ErrBadArguments, maxNameBytes)
 	case len(m.Entries) == 0 || len(m.Entries) > maxPlayers:
 		return fmt.Errorf("%w: a room has 1 to %d players, not %d", troupe.ErrBadArguments, maxPlayers, len(m.Entries))
 	}
