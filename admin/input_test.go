@@ -37,7 +37,7 @@ func FuzzFormatRef(f *testing.F) {
 		f.Add(name)
 	}
 	f.Fuzz(func(t *testing.T, name string) {
-		for _, ref := range []troupe.Ref{troupe.Name("guild", name), {Kind: "game/guild", Node: "n1", Name: name}} {
+		for _, ref := range []troupe.Ref{{Kind: "guild", Name: name}, {Kind: "game/guild", Node: "n1", Name: name}} {
 			back, err := admin.ParseRef(admin.FormatRef(ref))
 			require.NoError(t, err)
 			require.Equal(t, ref, back)

@@ -5,6 +5,7 @@ package console_test
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -28,13 +29,17 @@ type collectorData struct {
 	Outbox orm.Outbox
 }
 
+type hiddenData struct{ Key string }
+
 type collector struct {
 	troupe.Actor
 	doc    orm.Doc[collectorData]
-	hidden orm.Doc[struct{ Key string }] `troupe:",secret"`
+	hidden orm.Doc[hiddenData] `troupe:",secret"`
 }
 
-func (c *collector) OnActivate(ctx context.Context) error { return c.doc.Load(ctx, c) }
+func (c *collector) OnActivate(ctx context.Context) error {
+	return errors.Join(c.doc.Load(ctx, c), c.hidden.Load(ctx, c))
+}
 
 func (c *collector) Collect(_ context.Context, n int) error {
 	c.doc.Data.Cards, c.doc.Data.Pin, c.hidden.Data.Key = map[int]string{}, "marked text", "marked text"
@@ -46,7 +51,7 @@ func (c *collector) Collect(_ context.Context, n int) error {
 
 func (c *collector) Leave(ctx context.Context, forever bool) error {
 	if c.Passivate(); forever {
-		return c.doc.Delete(ctx)
+		return errors.Join(c.doc.Delete(ctx), c.hidden.Delete(ctx))
 	}
 	return nil
 }
@@ -57,7 +62,7 @@ func TestStateOfAnyActor(t *testing.T) {
 		c := troupetest.Start(t, troupetest.Config{Server: func(int) server.Config {
 			return server.Config{
 				Kinds:     []troupe.Kind{troupe.Virtual[collector]("player")},
-				Documents: []*orm.Type{orm.Document[collectorData]("player")},
+				Documents: []*orm.Type{orm.Document[collectorData]("player"), orm.Document[hiddenData]("hidden")},
 				Admin:     admin.Config{Allow: admin.Token(admin.Holder{User: "support", Token: reader, Most: admin.Read}, admin.Holder{User: "viewer", Token: viewer, Most: admin.Look})},
 				Parts:     []server.Part{console.Part(console.Config{})},
 			}

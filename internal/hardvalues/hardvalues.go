@@ -157,7 +157,12 @@ func isSame(want, got *Value, replace bool) bool {
 		}
 		return s
 	}
+	compared := make(map[[2]*Value]bool)
 	for ; want != nil && got != nil && want != got; want, got = want.Next, got.Next {
+		if compared[[2]*Value{want, got}] { // a cycle and its copy
+			return true
+		}
+		compared[[2]*Value{want, got}] = true
 		entries, message := make(map[string]string), want.Message
 		for k, v := range want.Map {
 			entries[expected(k)] = expected(v)

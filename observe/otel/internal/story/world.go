@@ -117,5 +117,4 @@ const Purchase = `player/Buy (server) n0
         save book (client) n1
         send bank/Pay (producer) n1
           process bank/Pay (consumer) n2
-            save book (client) n2
 `
