@@ -144,7 +144,7 @@ func (routePlanner) PlannedRoutes() []string {
 }
 
 func (a *Accounts) start(ctx context.Context, s *server.Server) error {
-	a.index.start(ctx, s)
+	a.index.start(s)
 	if a.index.store != nil {
 		s.Go(a.saveNewestUntilStop)
 	}

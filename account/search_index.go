@@ -233,7 +233,7 @@ func (x *searchIndex) difference(ctx context.Context, wanted map[string]int64, a
 }
 
 // start must precede the first change of a record.
-func (x *searchIndex) start(ctx context.Context, s *server.Server) {
+func (x *searchIndex) start(s *server.Server) {
 	if x.store == nil {
 		return
 	}

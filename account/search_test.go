@@ -43,15 +43,6 @@ func (w *world) indexKeys(op orm.Op) (keys []string) {
 	return keys
 }
 
-func (w *world) removeIndexKeys(keys ...string) {
-	var writes orm.Group
-	for _, key := range keys {
-		writes = append(writes, orm.Write{Table: searchTable, Key: key, Mode: orm.Remove})
-	}
-	_, err := w.store.Save(w.t.Context(), []orm.Group{writes})
-	require.NoError(w.t, err)
-}
-
 func TestSearchByPart(t *testing.T) {
 	unconfirmed := account.Config{SendConfirm: func(context.Context, account.Account, string) error { return nil }}
 	run(t, 1, unconfirmed, func(t *testing.T, w *world) {

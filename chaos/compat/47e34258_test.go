@@ -19,7 +19,6 @@ import (
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/history"
 	"github.com/troupe-go/troupe/jobs"
-	"github.com/troupe-go/troupe/mq"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
@@ -113,8 +112,6 @@ func (s site) serveRealm(t *testing.T) realm {
 	w.check(w.Start(w.ctx))
 	return w
 }
-
-func (w realm) queue() *mq.Queue { return shared[*mq.Queue](w.running) }
 
 func (w realm) accounts() *account.Accounts { return shared[*account.Accounts](w.running) }
 

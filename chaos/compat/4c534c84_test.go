@@ -24,8 +24,12 @@ type harborWorld struct {
 
 // harborWorlds has one cluster of three voters, because only that has a replicated queue. Each voter has a subfolder.
 var harborWorlds = []harborWorld{
-	{databases[0], 0}, {databases[1], 0}, {databases[2], 0},
-	{databases[0], 1}, {databases[1], 3}, {databases[2], 1},
+	{databases[0], 0},
+	{databases[1], 0},
+	{databases[2], 0},
+	{databases[0], 1},
+	{databases[1], 3},
+	{databases[2], 1},
 }
 
 // folder is relative to the folder testdata.

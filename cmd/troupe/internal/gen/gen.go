@@ -170,7 +170,7 @@ func serverFiles(units []*unit, o Options, warnings io.Writer) (files []output, 
 		if err != nil {
 			return nil, err
 		}
-		locked, err := lockFile(u, reviews[i].now, o, warnings)
+		locked, err := lockFile(u, reviews[i].now, warnings)
 		if err != nil {
 			return nil, err
 		}
@@ -242,7 +242,7 @@ func existingFiles(p *model.Package) ([]string, error) {
 	return names, err
 }
 
-func lockFile(u *unit, now *lock.File, o Options, warnings io.Writer) (output, error) {
+func lockFile(u *unit, now *lock.File, warnings io.Writer) (output, error) {
 	f := output{name: u.lockName()}
 	if len(now.Kinds)+len(now.Messages)+len(now.Views)+len(now.Documents)+len(now.Constants) == 0 {
 		return f, nil
