@@ -62,7 +62,7 @@ type (
 	nestedOutbox struct{ Mail struct{ Outbox orm.Outbox } }
 	nestedClan   struct {
 		clan
-		mail *orm.Doc[nestedOutbox]
+		Mail *orm.Doc[nestedOutbox]
 	}
 )
 

@@ -93,7 +93,7 @@ func (v *inventory) change(r *rand.Rand) {
 		func() { item.Name = fmt.Sprint(r.IntN(3)); v.Items[int64(id)] = item },
 		func() { item.Gems = item.Gems[:len(item.Gems)/2]; v.Items[int64(id)] = item },
 		func() { clear(item.Gems) },
-		func() { delete(v.Items, int64(id)); v.Items[r.Int64N(1 << 20)] = item },
+		func() { delete(v.Items, int64(id)); v.Items[r.Int64N(1<<20)] = item },
 		func() {
 			for i := range r.Int64N(40) {
 				v.Items[int64(len(v.Items))+i] = piece{}

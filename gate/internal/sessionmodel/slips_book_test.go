@@ -208,8 +208,8 @@ func (k *book) check(purses map[troupe.Ref]purse) (violations []error) {
 	for _, b := range k.bets {
 		won, paid, allowed := purses[b.winner].Bets[b.number], -purses[b.loser].Bets[b.number], k.allowedWins(b)
 		if won != paid || !slices.Contains(allowed, won) {
-			violations = append(violations, fmt.Errorf("SP1, SP2: %v: won %d and paid %d instead of %v (runs: %d, caller's error: %v)",
-				b, won, paid, allowed, b.runs, b.result))
+			violations = append(violations, fmt.Errorf("SP1, SP2: %v: won %d and paid %d instead of %v (runs: %d, caller's error: %s)",
+				b, won, paid, allowed, b.runs, fmt.Sprint(b.result)))
 		} else if won != 0 {
 			b.isSaved = true
 		}
