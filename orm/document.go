@@ -431,7 +431,8 @@ func (d *docCore) Release(ctx context.Context, data unsafe.Pointer) error {
 // read the newest state, because values from b may end up in the owner's other documents.
 func (u *unit) release(ctx context.Context, b *binding) error {
 	u.visit.keepIfStored()
-	wasOnlyRead := u.turn.isAttempt && u.tx == nil && (u.sent == nil || !u.sent.has(b)) && !b.changed()
+	isInFlight := u.sent != nil && u.sent.has(b)
+	wasOnlyRead := u.inPlainAttempt() && !isInFlight && !b.changed()
 	if !wasOnlyRead { // a save would commit the attempt
 		if err := u.save(ctx); err != nil {
 			return err

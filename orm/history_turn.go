@@ -154,7 +154,8 @@ func (h *historyObserver) capture() (found bool) {
 			found = h.record(b, unchanged) || found
 		}
 	}
-	if h.skipped = h.skipped[:0]; found {
+	h.skipped = h.skipped[:0]
+	if found {
 		h.sent = nil
 	}
 	return found

@@ -186,7 +186,8 @@ func (u *unit) CheckTurn() error {
 		return errCopied
 	}
 	for _, b := range u.docs {
-		if b.compare(); !b.baseline.changed {
+		b.compare()
+		if !b.baseline.changed {
 			continue
 		}
 		if b.isOverwritten() {
@@ -315,8 +316,12 @@ func (u *unit) UndoAttempt() {
 // defersSaves reports whether Doc.Save leaves its write to the end of an atomic handler or a durable message.
 // The library's own saves precede messages to other actors, so an attempt does not defer them.
 func (u *unit) defersSaves(ctx context.Context, b *binding) bool {
-	return u.inAtomic() || u.turn.isAttempt && u.tx == nil && !b.typ.isLibrary() && !private.SavesNow(ctx)
+	isSavedByGame := !b.typ.isLibrary() && !private.SavesNow(ctx)
+	return u.inAtomic() || u.inPlainAttempt() && isSavedByGame
 }
+
+// inPlainAttempt reports whether the turn is an attempt of a durable message, outside of a transaction.
+func (u *unit) inPlainAttempt() bool { return u.turn.isAttempt && u.tx == nil }
 
 // SaveKeptTurns implements cause.Observer.
 func (u *unit) SaveKeptTurns(ctx context.Context) {

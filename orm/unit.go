@@ -435,7 +435,8 @@ func (db *DB) encode(b *binding, content unsafe.Pointer) (data []byte, size int,
 		data = b.typ.codec.KeepUnknown(b.typ.plan, b.stored, data)
 	}
 	limit := db.maxBytesOf(b)
-	if size = b.typ.limitedSize(content, len(data), limit); size > limit {
+	size = b.typ.limitedSize(content, len(data), limit)
+	if size > limit {
 		return nil, 0, fmt.Errorf("%w: document %s of %s has %d bytes, Config.MaxDocBytes is %d",
 			ErrTooLarge, b.typ.name, b.key, size, db.cfg.MaxDocBytes)
 	}

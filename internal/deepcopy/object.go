@@ -102,7 +102,11 @@ func hasMutex(t reflect.Type) bool {
 }
 
 func isReference(t reflect.Type) bool {
-	return t.Kind() == reflect.Pointer || t.Kind() == reflect.Slice || t.Kind() == reflect.Map || t.Kind() == reflect.Interface
+	switch t.Kind() {
+	case reflect.Pointer, reflect.Slice, reflect.Map, reflect.Interface:
+		return true
+	}
+	return false
 }
 
 // holds reports whether t, or a type that is part of its memory, matches.

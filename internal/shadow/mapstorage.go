@@ -71,7 +71,11 @@ func runtimeTypeOf(t reflect.Type) unsafe.Pointer { return reflect.ValueOf(t).Un
 func storageOf(t reflect.Type) *mapStorage {
 	s := (*mapStorage)(runtimeTypeOf(t))
 	hasTypes := unsafe.Pointer(s.key) == runtimeTypeOf(t.Key()) && unsafe.Pointer(s.elem) == runtimeTypeOf(t.Elem())
-	if !hasTypes || s.groupSize != s.group.size || s.isIndirect() != (t.Elem().Size() > maxDirectBytes) {
+	if !hasTypes {
+		return nil
+	}
+	hasLargeElem := t.Elem().Size() > maxDirectBytes
+	if s.groupSize != s.group.size || s.isIndirect() != hasLargeElem {
 		return nil
 	}
 	return s
@@ -135,7 +139,8 @@ func findsEntries(count int) bool {
 		sample[int64(i)] = int32(-i)
 	}
 	s, m := storageOf(reflect.TypeOf(sample)), (*runtimeMap)(reflect.ValueOf(sample).UnsafePointer())
-	if s == nil || m.used != uint64(count) || m.directoryLen < 0 || m.directoryLen > count {
+	hasPlausibleDirectory := 0 <= m.directoryLen && m.directoryLen <= count
+	if s == nil || m.used != uint64(count) || !hasPlausibleDirectory {
 		return false
 	}
 	found := make(map[int64]bool)

@@ -146,7 +146,8 @@ func (r *record) addReferent(f *footprint, slot unsafe.Pointer, depth int) {
 	if depth > shallowDepth {
 		r.maxBytes = max(r.maxBytes, Unbounded)
 	}
-	if r.hasCycle = r.hasCycle || depth > maxImageDepth; r.hasCycle {
+	r.hasCycle = r.hasCycle || depth > maxImageDepth
+	if r.hasCycle {
 		return
 	}
 	switch f.plan.Form {
@@ -181,7 +182,8 @@ func (r *record) addMessage(f *footprint, message unsafe.Pointer, depth int) {
 	if m.extensions != 0 && *m.extensionsAt(message) != nil {
 		slot := m.extensionsAt(message)
 		r.maxBytes = max(r.maxBytes, Unbounded)
-		if r.hasCycle = m.CheckDepth(m.withOnly(*slot)) != nil; r.hasCycle {
+		r.hasCycle = m.CheckDepth(m.withOnly(*slot)) != nil
+		if r.hasCycle {
 			return
 		}
 		r.extensions = append(r.extensions, extensionsImage{m, slot, m.cloneExtensions(*slot)})

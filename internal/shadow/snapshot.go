@@ -112,7 +112,9 @@ func (s *Snapshot) recordOwn() *record {
 
 func (f *snapshotField) record(live unsafe.Pointer) *record {
 	field := at(live, f.offset)
-	if kind := f.of.plan.Type.Kind(); kind != reflect.Array && kind != reflect.Struct && *(*unsafe.Pointer)(field) == nil {
+	kind := f.of.plan.Type.Kind()
+	isReference := kind != reflect.Array && kind != reflect.Struct
+	if isReference && *(*unsafe.Pointer)(field) == nil {
 		return nil
 	}
 	r := takeRecord(&f.records)
@@ -173,7 +175,8 @@ func (s *Snapshot) Compare() (changed bool, growth int64) {
 		if p.differs || p.isReplaced || len(p.patches.list) > 0 {
 			p.discardChanges(&f.records)
 		}
-		if ownChanged && s.isAssigned(f) || p.record != nil && !p.record.findPatches(&p.patches) {
+		isAssigned := ownChanged && s.isAssigned(f)
+		if isAssigned || p.record != nil && !p.record.findPatches(&p.patches) {
 			p.isReplaced, p.replacement = true, f.record(s.live)
 		}
 		differs, grown := p.noteChanges()
@@ -266,7 +269,8 @@ func (s *Snapshot) Filter(reader Reader) Filter { return Filter{s, reader} }
 func (s *Snapshot) Refresh() {
 	for i, f := range s.of.fields {
 		p := &s.fields[i]
-		if p.differs = s.isAssigned(f) || p.record != nil && p.record.differs(); p.differs {
+		p.differs = s.isAssigned(f) || p.record != nil && p.record.differs()
+		if p.differs {
 			p.readBy = 0
 		}
 	}
