@@ -92,8 +92,8 @@ type cluster struct {
 	unsaved      shutdown.Losses
 	finalSave    finalSave
 	draining     atomic.Bool
-	heldGivenUp  bool        // sendHeld has given up; only Stop accesses it
-	frozen       atomic.Bool // actors handle no messages, because they cannot be saved
+	firstBytes   atomic.Int64 // see admitFirst
+	heldGivenUp  bool         // sendHeld has given up; only Stop accesses it
 	leaving      atomic.Bool
 	updateFailed atomic.Bool // updateInfo failed, but the update may still commit
 }

@@ -249,7 +249,7 @@ func (c *cell) waitForLease() {
 }
 
 // endLeaseWait ends waitsLease. It is called when the lease is live again or has ended, and when a
-// frozen actor may continue (see saverWatch.thaw).
+// frozen actor may continue (see freezer.thaw).
 func (c *cell) endLeaseWait() {
 	if c.state != waitsLease {
 		return
@@ -258,7 +258,7 @@ func (c *cell) endLeaseWait() {
 	if c.state = stateFresh; c.actor != nil {
 		c.state = stateActive
 	}
-	if x.session.Gate() == core.GateFenced {
+	if c.leaseOver() {
 		c.loseOwnership()
 		return
 	}
@@ -298,12 +298,12 @@ func (c *cell) awaitLease(deadline int64) error {
 	return nil
 }
 
-// whenLeaseLive runs f on the turn, immediately or, if the lease is in doubt, after its renewal. f
-// is also called if the activation is lost first, so f must check that its instance is still
-// active.
+// whenLeaseLive runs f on the turn: immediately, or after the renewal of a lease in doubt, or when a
+// frozen actor continues. f is also called if the activation is lost first, so f must check that its
+// instance is still active.
 func (c *cell) whenLeaseLive(f func(c *cell)) {
 	needsLease := c.kind.clustered && (c.state == stateActive || c.waits())
-	if !needsLease {
+	if !needsLease && c.state != waitsLease {
 		f(c)
 		return
 	}

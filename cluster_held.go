@@ -121,8 +121,11 @@ var errHeldFull error = &linkError{ErrBackpressure, errors.New("too many message
 // to be on this node. from is the sending actor, or nil. It blocks only for the Wait policy.
 func (c *cell) admitHeld(ctx context.Context, from *cell, e *envelope) error {
 	link := c.awaitedLink()
-	if link == nil || e.m == flushMethod || c.replacesOldest() {
+	if e.m == flushMethod || c.replacesOldest() {
 		return nil
+	}
+	if link == nil {
+		return c.admitFirst(e)
 	}
 	if !c.mayHold(link, e) && !c.waitToHold(ctx, from, e) {
 		if n := c.kind.node; link.heldWarning.isDue(n.now()) {
@@ -137,6 +140,31 @@ func (c *cell) admitHeld(ctx context.Context, from *cell, e *envelope) error {
 	if h.link != nil {
 		c.setHeldLocked(h.count.Load()+1, h.bytes+size)
 	}
+	return nil
+}
+
+var errFirstFull error = &linkError{ErrBackpressure, errors.New("too many messages wait for a quorum")}
+
+// admitFirst limits the messages to actors without a known owner while the renewal of the node's lease is
+// overdue. No claim is granted then, so they all wait. The count starts again with the next outage.
+func (c *cell) admitFirst(e *envelope) error {
+	cl := c.kind.node.cluster
+	if c.where.Load() != whereUnknown {
+		return nil
+	}
+	session := cl.session.Load()
+	isOverdue := session != nil && session.Left() < cl.cfg.TTL/2
+	if !isOverdue {
+		if cl.firstBytes.Load() != 0 {
+			cl.firstBytes.Store(0)
+		}
+		return nil
+	}
+	if cl.firstBytes.Load() > cl.cfg.MaxHeldBytes/8*3 {
+		cl.node.repeats.Warn(cl.log, "troupe: too many messages wait for a quorum, message refused", "actor", c.ref())
+		return errFirstFull
+	}
+	cl.firstBytes.Add(c.heldSize(e))
 	return nil
 }
 

@@ -132,6 +132,9 @@ func (cl *cluster) claimDatabases(ctx context.Context, s *metastore.Session) err
 
 // watchDatabases starts the periodic checks. A standalone node's identity.Process checks the owner itself.
 func (n *Node) watchDatabases() {
+	if n.cluster == nil && len(n.savers) > 0 {
+		n.databases.watching.Go(n.freezeWhileSavesFail)
+	}
 	for _, g := range n.databases.verified {
 		n.databases.watching.Go(func() { n.probeDatabase(g.DB) })
 		if n.cluster != nil {

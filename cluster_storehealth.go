@@ -3,8 +3,8 @@
 // A node that is unable to serve, as package internal/serving defines it, leaves its persistent actors
 // to nodes that are able.
 //
-//	pending saves fail for 2 s ──> frozen: actors with an Attachment handle no messages, so that
-//	   │                           they acknowledge no more changes that may be lost
+//	pending saves fail for 2 s ──> frozen, as on a standalone node; see node_savers.go
+//	   │
 //	   ▼
 //	unable to serve ──> the node asks whether other nodes are able
 //	   │ another node has been able for confirmTime
@@ -28,132 +28,29 @@ package troupe
 import (
 	"context"
 	"errors"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/troupe-go/troupe/internal/cluster/metastore"
 	"github.com/troupe-go/troupe/internal/cluster/metastore/core"
-	"github.com/troupe-go/troupe/internal/expiry"
-	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/internal/serving"
-	"github.com/troupe-go/troupe/internal/sleep"
 )
 
-// Saver is implemented by a service that persists the state of actors, such as *orm.DB. The
-// node monitors every Saver that was passed to Provide before Start. Any goroutine may call the
-// methods. If a method panics, the node keeps its actors as if saving worked, but does not
-// report to other nodes that it can save.
-//
-// Used by packages that attach state to actors, such as orm; applications do not need it.
-type Saver interface {
-	// CannotSaveSince returns the time since which pending saves have been failing, or zero
-	// while saving works. It must not block.
-	CannotSaveSince() time.Time
-	// CheckSave checks that the database accepts writes. It may block until ctx ends.
-	CheckSave(ctx context.Context) error
-}
-
 const (
-	saversEvery    = 500 * time.Millisecond
 	askSaveTimeout = 2 * time.Second
 	// confirmTime is how long a node waits after the first answer. At the end of an outage of all nodes, this
 	// node then recovers too, and keeps its actors. Otherwise the answers of the other nodes arrive meanwhile.
 	confirmTime = 3 * time.Second
 	// queueSuffix ends the question of a node that lacks only its queue.
 	queueSuffix = " queue"
-
-	// databaseProbeEvery is the time between two probes, and databaseProbeRetry the time after a failed one.
-	databaseProbeEvery = 3 * time.Second
-	databaseProbeRetry = 500 * time.Millisecond
-	// standaloneProbeEvery is shorter, because those probes make no request until the heartbeats have failed for 2 s.
-	standaloneProbeEvery = time.Second
 )
-
-// probeDatabase checks a database until the node stops.
-func (n *Node) probeDatabase(db identity.Database) {
-	check := n.serving.Add(serving.Database)
-	logged := false
-	interval := databaseProbeEvery
-	if n.cluster == nil {
-		interval = standaloneProbeEvery
-	}
-	for pause := interval; sleep.For(n.base, pause); {
-		if n.databases.superseded() != "" { // the database belongs to another owner
-			check.End(nil)
-			return
-		}
-		check.Begin()
-		err := db.Probe(n.base, n.name)
-		if errors.Is(err, identity.ErrClosed) || n.base.Err() != nil {
-			return
-		}
-		unable := check.End(err) >= serving.DatabasePatience
-		switch {
-		case unable && !logged:
-			n.log.Error("troupe: node cannot read and write its database", "err", err)
-		case !unable && logged:
-			n.log.Info("troupe: node can read and write its database again")
-		}
-		logged, pause = unable, interval
-		if err != nil {
-			pause = databaseProbeRetry
-		}
-	}
-}
-
-// findSavers lists the Savers that were passed to Provide.
-func (n *Node) findSavers() {
-	for _, v := range *n.services.Load() {
-		if saver, ok := v.(Saver); ok {
-			n.savers = append(n.savers, saver)
-		}
-	}
-}
-
-// cannotSaveSince returns the earliest result of the Savers, or zero if all of them can save.
-func (n *Node) cannotSaveSince() (since time.Time) {
-	for _, saver := range n.savers {
-		var t time.Time
-		n.guard("Saver.CannotSaveSince", func() { t = saver.CannotSaveSince() })
-		if !t.IsZero() && (since.IsZero() || t.Before(since)) {
-			since = t
-		}
-	}
-	return since
-}
-
-// servingStatus combines the node's checks with its pending saves. The node must have started.
-func (n *Node) servingStatus() serving.Status {
-	status := n.serving.Status()
-	since := n.cannotSaveSince()
-	if since.IsZero() {
-		return status
-	}
-	status.Failing = true
-	tolerance := serving.DatabasePatience
-	if n.cluster != nil && n.cluster.cfg.UnsavedLimit > 0 {
-		tolerance = min(tolerance, n.cluster.cfg.UnsavedLimit)
-	}
-	hasCause := status.Unable != "" && status.Need == serving.Database
-	switch {
-	case time.Since(since) < tolerance:
-	case !hasCause:
-		status.Unable, status.Need = serving.Database.Describe("saves are failing"), serving.Database
-		status.Since, status.LastFailed = since, time.Now()
-	case since.Before(status.Since):
-		status.Since = since
-	}
-	return status
-}
 
 // saverWatch acts on the serving status of a cluster member. It belongs to runSavers.
 type saverWatch struct {
+	freezer
 	cl *cluster
 	h  *handOff
-	// savesFail reports that pending saves were failing at the last check.
-	savesFail bool
 	// unhosts has the kinds that the node has stopped hosting. The value reports that the cluster knows it.
 	unhosts map[*kind]bool
 
@@ -171,22 +68,9 @@ func (cl *cluster) runSavers() {
 	if len(cl.node.savers) == 0 {
 		return
 	}
-	s := &saverWatch{cl: cl, h: newHandOff(cl)}
+	s := &saverWatch{node: cl.node, cl: cl, h: newHandOff(cl)}
 	cl.wg.Go(func() { s.h.run(cl.ctx) })
-	tick := time.NewTicker(saversEvery)
-	defer tick.Stop()
-	for {
-		select {
-		case <-tick.C:
-		case <-cl.ctx.Done():
-			return
-		}
-		if cl.draining.Load() {
-			s.thaw() // the actors try to save
-			return
-		}
-		s.check()
-	}
+	s.run(cl.ctx, &cl.draining, s.check)
 }
 
 func (s *saverWatch) check() {
@@ -239,86 +123,6 @@ func (s *saverWatch) check() {
 			s.moveAway(k, hosts, (*cell).beginHandOff)
 		}
 	}
-}
-
-// watchSaves updates savesFail, and logs each change.
-func (s *saverWatch) watchSaves() {
-	failed := s.savesFail
-	s.savesFail = !s.cl.node.cannotSaveSince().IsZero()
-	switch {
-	case s.savesFail && !failed:
-		s.cl.log.Error("troupe: cannot save actors, pausing message handling")
-	case failed && !s.savesFail:
-		s.cl.log.Info("troupe: actors can be saved again")
-	}
-}
-
-func (s *saverWatch) setFrozen(frozen bool) {
-	switch {
-	case frozen:
-		s.freeze()
-	case s.cl.frozen.Load():
-		s.thaw()
-	}
-}
-
-// eachOwned calls f on the turn of every cell that is owned here.
-func (s *saverWatch) eachOwned(k *kind, f func(c *cell)) {
-	k.registry.each(func(c *cell) {
-		if c.where.Load() == whereHere {
-			c.pushSystem(f)
-		}
-	})
-}
-
-func (s *saverWatch) freeze() {
-	s.cl.frozen.Store(true)
-	for _, k := range s.cl.node.sortedKinds() {
-		if k.clustered {
-			if s.cl.node.transactions.anyInDoubt(k) { // it cannot run freeze
-				k.unsaved.Store(true)
-			}
-			s.eachOwned(k, (*cell).freeze)
-		}
-	}
-}
-
-func (s *saverWatch) thaw() {
-	s.cl.frozen.Store(false)
-	for _, k := range s.cl.node.sortedKinds() {
-		if k.clustered && k.unsaved.Swap(false) {
-			s.eachOwned(k, (*cell).endLeaseWait)
-		}
-	}
-}
-
-// freeze stops an actor with attachments from handling messages, using the state of a lease in
-// doubt. It may run repeatedly, and on a busy actor even after thaw. It sets kind.unsaved before it
-// reads cluster.frozen, and thaw clears frozen before it reads unsaved, so no actor stays frozen.
-func (c *cell) freeze() {
-	x := c.extra()
-	staysActive := c.state == stateActive && c.owned() && x.moving == nil
-	if staysActive && slices.ContainsFunc(x.attachments, mayHaveState) {
-		c.kind.unsaved.Store(true)
-		if !c.kind.node.cluster.frozen.Load() {
-			return
-		}
-		c.announceFreeze()
-		c.state = waitsLease
-	}
-}
-
-func (c *cell) announceFreeze() {
-	for _, a := range c.extra().attachments {
-		if observer, ok := a.(expiry.FreezeObserver); ok {
-			c.kind.node.guard("FreezeObserver.Freezing", observer.Freezing)
-		}
-	}
-}
-
-func mayHaveState(a Attachment) bool {
-	_, stateless := a.(expiry.Stateless)
-	return !stateless
 }
 
 // ask returns the nodes that are able to serve, or none until confirmTime after the first answer.
@@ -417,7 +221,7 @@ func (s *saverWatch) hasOrphanedKind() bool {
 // ableHosts returns the nodes that can take over a kind, or none if the kind is not persistent.
 func (s *saverWatch) ableHosts(k *kind, able map[string]bool) []Host {
 	persistent := len(k.documentTypes) > 0 || k.unsaved.Load()
-	if !persistent {
+	if !k.clustered || !persistent {
 		return nil
 	}
 	var hosts []Host

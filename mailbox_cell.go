@@ -63,7 +63,7 @@ const (
 	stateRemote // in a cluster: another node owns the id
 	stateGone
 
-	// In the following states the cell waits, and its messages stay queued. All but the first occur
+	// In the following states the cell waits, and its messages stay queued. All but the first two occur
 	// only in a cluster.
 
 	waitsBackoff  // for the restart after a panic

@@ -77,6 +77,7 @@ type Node struct {
 	draining  atomic.Bool // external messages are refused
 	traced    atomic.Bool // a turn has had a span, so sends look for the span of their sender
 	stopping  atomic.Bool // all messages are refused
+	frozen    atomic.Bool // actors handle no messages, because they cannot be saved
 	aborted   atomic.Bool // no actor is saved any more
 	base      context.Context
 	cancel    context.CancelFunc

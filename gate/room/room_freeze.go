@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// A node of a cluster stops its actors while it cannot save. Rooms and players tell their clients before they stop.
+// A node stops its actors while it cannot save. Rooms and players tell their clients before they stop.
 
 package room
 

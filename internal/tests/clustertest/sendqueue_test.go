@@ -408,6 +408,33 @@ func TestFirstMessagesToACrashedNodeAreBounded(t *testing.T) {
 	})
 }
 
+func TestFirstMessagesWithoutAQuorumAreBounded(t *testing.T) {
+	const maxHeld = 1 << 20
+	inNarrowCluster(t, narrowConfig{maxHeld: maxHeld}, func(t *testing.T, c *narrowCluster) {
+		next := int64(0)
+		sendUntilRefused := func() (accepted int) {
+			for ; accepted < 400; accepted++ {
+				next++
+				if err := c.Node(1).Send(troupe.ID("near", next), "Take", int64(1), int64(1), parcel); err != nil {
+					require.ErrorIs(t, err, troupe.ErrBackpressure)
+					break
+				}
+			}
+			return accepted
+		}
+		for range 2 { // each outage has the whole limit
+			c.Isolate(0)
+			time.Sleep(troupe.DefaultTTL * 2 / 3)
+			require.InDelta(t, maxHeld*3/8, sendUntilRefused()*len(parcel.Data), maxHeld/16)
+			c.requireWarning("too many messages wait for a quorum", "")
+			c.Heal()
+			time.Sleep(time.Minute)
+			require.Equal(t, 400, sendUntilRefused())
+			time.Sleep(time.Second)
+		}
+	})
+}
+
 func TestFirstMessagesToASlowNodeAreBounded(t *testing.T) {
 	const maxHeld = 256 << 10
 	inNarrowCluster(t, narrowConfig{maxHeld: maxHeld}, func(t *testing.T, c *narrowCluster) {
