@@ -14,6 +14,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/tokenbucket"
 )
 
 const (
@@ -28,7 +30,7 @@ type keyDownloads struct {
 	keys atomic.Pointer[[]byte] // of the last successful download
 
 	mu      sync.Mutex
-	full    time.Time // when a whole burst is allowed again
+	limit   tokenbucket.Bucket
 	failure error     // of the last download
 	begun   time.Time // of the last download
 }
@@ -37,8 +39,7 @@ type keyDownloads struct {
 func (k *keyDownloads) RoundTrip(r *http.Request) (*http.Response, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if debt := max(0, time.Until(k.full)); debt <= (downloadBurst-1)*downloadEvery {
-		k.full = time.Now().Add(debt + downloadEvery)
+	if k.limit.Allow(tokenbucket.Now(), 1, tokenbucket.Every(downloadEvery), downloadBurst) {
 		k.begun = time.Now()
 		k.failure = k.download(r)
 	}

@@ -76,7 +76,7 @@ func TestFloodOfNamesKeepsEmptyBuckets(t *testing.T) {
 	for i := range 2 * maxBuckets {
 		take(fmt.Sprint(i))
 	}
-	require.LessOrEqual(t, len(shard.full), maxBuckets)
+	require.LessOrEqual(t, len(shard.buckets), maxBuckets)
 	require.Positive(t, take("victim"))
 }
 

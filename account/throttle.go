@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/tokenbucket"
 	"github.com/troupe-go/troupe/server"
 )
 
@@ -34,46 +35,56 @@ type bucket struct {
 // throttleActor is a shard of the buckets of the cluster. They are in memory only.
 type throttleActor struct {
 	troupe.Actor
-	full map[string]time.Time // when each bucket is full again
+	buckets map[string]bucketState
+}
+
+type bucketState struct {
+	attempts tokenbucket.Bucket
+	rate     float64
+}
+
+func (s *bucketState) untilFull(now time.Duration) time.Duration {
+	return s.attempts.UntilFull(now, s.rate)
 }
 
 // Take takes an attempt, or returns the time until there is one.
 func (t *throttleActor) Take(_ context.Context, b bucket) (wait time.Duration, _ error) {
-	now := time.Now()
-	full, known := t.full[b.Key]
-	if full.Before(now) {
-		full = now
-	}
-	if wait = full.Sub(now) - time.Duration(b.Burst-1)*b.Every; wait > 0 {
-		return wait, nil
+	now := tokenbucket.Now()
+	state, known := t.buckets[b.Key]
+	state.rate = tokenbucket.Every(b.Every)
+	wait = state.attempts.Take(now, 1, state.rate, float64(b.Burst))
+	if wait > 0 {
+		return wait, nil // the debt is not stored
 	}
 	if !known {
 		t.makeRoom(now)
 	}
-	t.full[b.Key] = full.Add(b.Every)
+	t.buckets[b.Key] = state
 	return 0, nil
 }
 
 // Refund gives an attempt back.
 func (t *throttleActor) Refund(_ context.Context, b bucket) error {
-	if full, ok := t.full[b.Key]; ok {
-		if t.full[b.Key] = full.Add(-b.Every); !t.full[b.Key].After(time.Now()) {
-			delete(t.full, b.Key)
-		}
+	state := t.buckets[b.Key]
+	state.attempts.Refund(1)
+	if state.untilFull(tokenbucket.Now()) == 0 {
+		delete(t.buckets, b.Key)
+	} else {
+		t.buckets[b.Key] = state
 	}
 	return nil
 }
 
 // makeRoom drops the fullest buckets first, so that a flood of new names does not reset an empty one.
-func (t *throttleActor) makeRoom(now time.Time) {
-	if t.full == nil {
-		t.full = make(map[string]time.Time)
+func (t *throttleActor) makeRoom(now time.Duration) {
+	if t.buckets == nil {
+		t.buckets = make(map[string]bucketState)
 	}
-	if len(t.full) < maxBuckets {
+	if len(t.buckets) < maxBuckets {
 		return
 	}
-	for within := time.Second; len(t.full) > maxBuckets*3/4; within *= 2 {
-		maps.DeleteFunc(t.full, func(_ string, full time.Time) bool { return full.Sub(now) < within })
+	for within := time.Second; len(t.buckets) > maxBuckets*3/4; within *= 2 {
+		maps.DeleteFunc(t.buckets, func(_ string, s bucketState) bool { return s.untilFull(now) < within })
 	}
 }
 

@@ -10,7 +10,7 @@ package gate
 import (
 	"net"
 
-	"github.com/troupe-go/troupe/gate/internal/quota"
+	"github.com/troupe-go/troupe/internal/tokenbucket"
 )
 
 const (
@@ -37,7 +37,7 @@ func (l *Limits) overheadPerSecond() float64 {
 
 // An overheadMeter belongs to the goroutine that reads a connection.
 type overheadMeter struct {
-	rate quota.Bucket
+	rate tokenbucket.Bucket
 	// unframed is the number of bytes from the network, less those that the transport has returned and
 	// those that rate has counted. It is negative after rate has counted data that crypto/tls still held.
 	unframed int32
@@ -48,7 +48,7 @@ type overheadMeter struct {
 func (c *meteredConn) awaitOverheadRate() error {
 	m := &c.overhead
 	perSecond := c.g.cfg.Limits.overheadPerSecond()
-	pause := m.rate.Take(c.g.clock(), float64(m.unframed), perSecond, overheadBurst)
+	pause := m.rate.Take(tokenbucket.Now(), float64(m.unframed), perSecond, overheadBurst)
 	m.unframed = 0
 	if pause <= 0 || c.anyRate {
 		return nil

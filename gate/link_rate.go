@@ -13,7 +13,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/internal/frame"
-	"github.com/troupe-go/troupe/gate/internal/quota"
+	"github.com/troupe-go/troupe/internal/tokenbucket"
 )
 
 const (
@@ -31,33 +31,34 @@ const (
 // its connection and its session, so neither a resume nor a login refills it. The zero value is ready to use.
 type budgetTable struct {
 	mu      sync.Mutex
-	buckets map[troupe.Ref]quota.Bucket
+	buckets map[troupe.Ref]tokenbucket.Bucket
 	swept   time.Time
 }
 
 // charge counts n bytes of a player, and returns how long the player's reader must pause.
 func (t *budgetTable) charge(player troupe.Ref, n uint32, now time.Time, lim *Limits) time.Duration {
+	at := tokenbucket.At(now)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if now.Sub(t.swept) > sweepEvery {
 		t.swept = now
-		maps.DeleteFunc(t.buckets, func(_ troupe.Ref, b quota.Bucket) bool { return b.Full(now, lim.BytesPerSecond, lim.ByteBurst) })
+		maps.DeleteFunc(t.buckets, func(_ troupe.Ref, b tokenbucket.Bucket) bool { return b.UntilFull(at, lim.BytesPerSecond) == 0 })
 	}
 	b, known := t.buckets[player]
 	if !known && n == 0 {
 		return 0
 	}
 	if t.buckets == nil {
-		t.buckets = make(map[troupe.Ref]quota.Bucket)
+		t.buckets = make(map[troupe.Ref]tokenbucket.Bucket)
 	}
-	pause := b.Take(now, min(float64(n), maxFrameCost*lim.BytesPerSecond), lim.BytesPerSecond, lim.ByteBurst)
+	pause := b.Take(at, min(float64(n), maxFrameCost*lim.BytesPerSecond), lim.BytesPerSecond, lim.ByteBurst)
 	t.buckets[player] = b
 	return pause
 }
 
 // linkRates is the state of a link's rate limits. The reader owns it.
 type linkRates struct {
-	frames quota.Bucket
+	frames tokenbucket.Bucket
 	// readAt is when the byte rate allows the next frame, measured from the gate's start; 0: at once.
 	readAt time.Duration
 	// framed and charged are positions like frame.Reader.Total: the end of the last whole frame,
@@ -137,7 +138,7 @@ func (l *link) awaitByteRate() error {
 // throttle counts a frame. Above the message rate it pauses or, with FloodClose, ends the connection.
 func (l *link) throttle() error {
 	lim := &l.g.cfg.Limits
-	pause := l.rates.frames.Take(l.g.clock(), 1, lim.MessagesPerSecond, lim.MessageBurst)
+	pause := l.rates.frames.Take(tokenbucket.Now(), 1, lim.MessagesPerSecond, lim.MessageBurst)
 	if pause == 0 {
 		return nil
 	}

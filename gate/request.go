@@ -11,6 +11,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/internal/tokenbucket"
 )
 
 // handle acts on one frame. An error ends the connection.
@@ -353,7 +354,7 @@ func (s *session) resolve(ctx context.Context, r frame.Request) (troupe.Ref, err
 	}
 	lim := &s.g.cfg.Limits
 	s.mu.Lock()
-	allowed := s.routed.Allow(time.Now(), 1, lim.RoutedPerSecond, lim.RoutedBurst)
+	allowed := s.routed.Allow(tokenbucket.Now(), 1, lim.RoutedPerSecond, lim.RoutedBurst)
 	s.mu.Unlock()
 	if !allowed {
 		s.g.metrics.Refused("routed")

@@ -9,7 +9,7 @@ import (
 	"unique"
 
 	"github.com/troupe-go/troupe/gate/internal/frame"
-	"github.com/troupe-go/troupe/gate/internal/quota"
+	"github.com/troupe-go/troupe/internal/tokenbucket"
 )
 
 // A session is one login of one player, over any number of connections one
@@ -89,7 +89,7 @@ type session struct {
 	bye frame.Goodbye
 
 	fence  Fence // highest fence of the player's own pushes
-	routed quota.Bucket
+	routed tokenbucket.Bucket
 	stats  tally
 }
 

@@ -20,6 +20,8 @@ import (
 	"math"
 	"net/netip"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/tokenbucket"
 )
 
 // clients/cs/Runtime/Lane.cs follows the same rules, which gate/PROTOCOL.md specifies.
@@ -70,21 +72,6 @@ func (s State) String() string {
 	return [...]string{"none", "idle", "on", "resting"}[s]
 }
 
-// A bucket is a token bucket that starts full.
-type bucket struct {
-	used float64
-	at   time.Duration
-}
-
-func (b *bucket) take(now time.Duration, n, rate, burst float64) bool {
-	b.used, b.at = max(0, b.used-rate*(now-b.at).Seconds()), now
-	if b.used+n > burst {
-		return false
-	}
-	b.used += n
-	return true
-}
-
 // An endpoint is one end of a lane. It takes the time as an argument, starts nothing, and is not
 // safe for concurrent use.
 type endpoint struct {
@@ -110,7 +97,7 @@ type endpoint struct {
 	loss      float64
 	breaker   breaker
 
-	datagrams, bytes, incoming bucket
+	datagrams, bytes, incoming tokenbucket.Bucket
 
 	due        time.Duration // of the next flush
 	active     time.Duration // last frame in either direction
@@ -231,9 +218,9 @@ func (e *endpoint) emit(now time.Duration, flags byte, position, n uint32, most 
 	if now-e.smallFrom < smallFor {
 		room = smallDatagram - minDatagram
 	}
-	for ; most > 0 && (n > 0 || !sent) && e.datagrams.take(now, 1, sendRate, sendBurst); most-- {
+	for ; most > 0 && (n > 0 || !sent) && e.datagrams.Allow(now, 1, sendRate, sendBurst); most-- {
 		size := min(n, room)
-		if size > 0 && !e.bytes.take(now, float64(size+minDatagram), e.rate, max(e.rate/4, 2*maxDatagram)) {
+		if size > 0 && !e.bytes.Allow(now, float64(size+minDatagram), e.rate, max(e.rate/4, 2*maxDatagram)) {
 			if sent || now < e.due {
 				return true
 			}
@@ -284,7 +271,7 @@ func (e *endpoint) receive(now time.Duration, d []byte, from netip.AddrPort) boo
 	}
 	first, missing := e.highest == 0, min(h.number-e.highest-1, 64) // the peer chooses the numbers
 	e.highest = h.number
-	if !e.incoming.take(now, 1, receiveRate, receiveRate) {
+	if !e.incoming.Allow(now, 1, receiveRate, receiveRate) {
 		return false
 	}
 	if e.ended = int32(h.have-e.history.written) > 0; e.ended {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/private"
+	"github.com/troupe-go/troupe/internal/tokenbucket"
 )
 
 const (
@@ -91,11 +92,15 @@ func codeCharacter(c rune) rune {
 	}
 }
 
-// attemptLimit is a token bucket. The zero value is full.
+// attemptLimit counts a player's attempts of one kind. The zero value has counted none.
 type attemptLimit struct {
-	fullAt time.Time
+	bucket tokenbucket.Bucket
 }
 
-func (l *attemptLimit) allows() bool { return time.Until(l.fullAt) <= (attemptBurst-1)*attemptEvery }
+func (l *attemptLimit) allows() bool {
+	return l.bucket.Wait(tokenbucket.Now(), 1, tokenbucket.Every(attemptEvery), attemptBurst) == 0
+}
 
-func (l *attemptLimit) count() { l.fullAt = later(l.fullAt, time.Now()).Add(attemptEvery) }
+func (l *attemptLimit) count() {
+	l.bucket.Take(tokenbucket.Now(), 1, tokenbucket.Every(attemptEvery), attemptBurst)
+}

@@ -9,6 +9,8 @@ import (
 	"maps"
 	"sync"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/tokenbucket"
 )
 
 const (
@@ -22,11 +24,12 @@ const (
 // Limiter drops repeated log lines. The zero value is ready, and safe for concurrent use.
 type Limiter struct {
 	mu   sync.Mutex
-	keys map[string]bucket
+	keys map[string]condition
 }
 
-type bucket struct {
-	full    time.Time // when the whole burst is available again
+// A condition is the state of one key.
+type condition struct {
+	lines   tokenbucket.Bucket
 	dropped int
 }
 
@@ -34,7 +37,7 @@ type bucket struct {
 // after dropped ones has their number in the attribute "suppressed". Debug lines are not limited.
 func (l *Limiter) Log(log *slog.Logger, level slog.Level, key, msg string, args ...any) {
 	if level >= slog.LevelInfo {
-		dropped, ok := l.allow(key, time.Now())
+		dropped, ok := l.allow(key)
 		if !ok {
 			return
 		}
@@ -55,26 +58,25 @@ func (l *Limiter) Error(log *slog.Logger, msg string, args ...any) {
 	l.Log(log, slog.LevelError, msg, msg, args...)
 }
 
-func (l *Limiter) allow(key string, now time.Time) (dropped int, ok bool) {
+func (l *Limiter) allow(key string) (dropped int, ok bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	now, rate := tokenbucket.Now(), tokenbucket.Every(Every)
 	if l.keys == nil {
-		l.keys = make(map[string]bucket)
+		l.keys = make(map[string]condition)
 	}
 	if _, known := l.keys[key]; !known && len(l.keys) >= maxKeys {
-		maps.DeleteFunc(l.keys, func(_ string, b bucket) bool { return !b.full.After(now) })
+		maps.DeleteFunc(l.keys, func(_ string, c condition) bool { return c.lines.UntilFull(now, rate) == 0 })
 		if len(l.keys) >= maxKeys {
 			key = ""
 		}
 	}
-	b := l.keys[key]
-	if b.full.Before(now) {
-		b.full = now
-	}
-	if b.full.Sub(now) > (Burst-1)*Every {
-		l.keys[key] = bucket{b.full, b.dropped + 1}
+	c := l.keys[key]
+	if !c.lines.Allow(now, 1, rate, Burst) {
+		c.dropped++
+		l.keys[key] = c
 		return 0, false
 	}
-	l.keys[key] = bucket{full: b.full.Add(Every)}
-	return b.dropped, true
+	l.keys[key] = condition{lines: c.lines}
+	return c.dropped, true
 }

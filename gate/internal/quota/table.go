@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Package quota has a gate's token bucket and its limits per IP address. These are strict for connections that have
+// Package quota has a gate's limits per IP address. These are strict for connections that have
 // not logged in and generous for players, because a school or a mobile carrier has many players behind one address.
 package quota
 
@@ -9,6 +9,8 @@ import (
 	"io"
 	"sync"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/tokenbucket"
 )
 
 // evictAfter is how long a connection may be silent before a newer one of its address can replace it.
@@ -42,7 +44,7 @@ type Table struct {
 
 type ipEntry struct {
 	conns, pending int
-	handshakes     Bucket
+	handshakes     tokenbucket.Bucket
 	computing      handshakeLock
 	silent         list.List // of silentConn, the oldest first
 }
@@ -96,7 +98,7 @@ func (t *Table) enterLocked(ip string, now time.Time) (slot *Slot, evicted io.Cl
 			return nil, nil
 		}
 	}
-	if !e.handshakes.Allow(now, 1, q.Rate, q.Burst) {
+	if !e.handshakes.Allow(tokenbucket.At(now), 1, q.Rate, q.Burst) {
 		return nil, nil
 	}
 	if oldest.slot != nil {
@@ -131,7 +133,7 @@ func (t *Table) Forget(now time.Time) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for ip, e := range t.m {
-		if e.conns == 0 && e.handshakes.Full(now, t.Quota.Rate, t.Quota.Burst) {
+		if e.conns == 0 && e.handshakes.UntilFull(tokenbucket.At(now), t.Quota.Rate) == 0 {
 			delete(t.m, ip)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/troupe-go/troupe/gate/internal/quota"
+	"github.com/troupe-go/troupe/internal/tokenbucket"
 )
 
 // Of RFC 6455, section 5.2.
@@ -57,14 +57,14 @@ type wsFrames struct {
 	now func() time.Time
 
 	header    [14]byte
-	have      int          // bytes of header
-	left      uint64       // bytes of payload still to come
-	mask      uint32       // for the next bytes of payload, the first in its low byte
-	message   int          // bytes of the present message
-	fragments int          // of the present message
-	inside    bool         // a message has begun and goes on
-	control   []byte       // payload of the present control frame
-	rate      quota.Bucket // of control frames
+	have      int                // bytes of header
+	left      uint64             // bytes of payload still to come
+	mask      uint32             // for the next bytes of payload, the first in its low byte
+	message   int                // bytes of the present message
+	fragments int                // of the present message
+	inside    bool               // a message has begun and goes on
+	control   []byte             // payload of the present control frame
+	rate      tokenbucket.Bucket // of control frames
 
 	// answers are whole frames to be sent. The caller empties it.
 	answers []byte
@@ -141,7 +141,7 @@ func (f *wsFrames) begin() error {
 	f.left, f.mask = length, binary.LittleEndian.Uint32(mask)
 	if f.isControl() {
 		f.control = f.control[:0]
-		if f.rate.Take(f.now(), 1, f.cfg.ControlRate, f.cfg.ControlBurst) > 0 {
+		if f.rate.Take(tokenbucket.At(f.now()), 1, f.cfg.ControlRate, f.cfg.ControlBurst) > 0 {
 			return violationError("too many control frames")
 		}
 		if !final || length > maxControlBytes || opcode > wsPong {

@@ -18,7 +18,7 @@ import (
 // Config is shared by the WebSockets of a gate.
 type Config struct {
 	MessageBytes              int           // maximum size of a client's message
-	ControlRate, ControlBurst float64       // of a client's control frames; see quota.Bucket
+	ControlRate, ControlBurst float64       // of a client's control frames; see package tokenbucket
 	ControlTimeout            time.Duration // for writing control frames
 	Linger                    time.Duration // time for the client to read the closing frame
 	Buffers                   *sync.Pool    // *[]byte
