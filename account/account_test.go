@@ -120,17 +120,17 @@ func TestNamesAndPasswordsAsTyped(t *testing.T) {
 			fields{"email": "a@b.test\r\nBcc: c", "password": password},
 			fields{"email": "a", "password": password},
 			fields{"name": "x", "password": "seven77"},
-			fields{"name": "x", "password": strings.Repeat("p", 1025)},
+			fields{"name": "x", "password": password + strings.Repeat("p", 1025-len(password))},
 			fields{"name": "x", "pasword": password},
 			fields{"name": 7},
 			[]byte(`{"name": "x", "password": "` + "\xef\xe0\xf0\xee\xeb\xfc\xf7\xe8\xea" + `"}`), // Windows-1251
-			[]byte(`{"name": "x", "password": "1234567\ud800"}`),
-			[]byte(`{"name": "x", "password": "12345678"} {}`), []byte("[]"), []byte(strings.Repeat(" ", 1<<20)),
+			[]byte(`{"name": "x", "password": "correct horse\ud800"}`),
+			[]byte(`{"name": "x", "password": "correct horse"} {}`), []byte("[]"), []byte(strings.Repeat(" ", 1<<20)),
 		} {
 			require.Equal(t, "invalid", w.do("register", bad).Code, "%.80q", bad)
 		}
 		require.Equal(t, "invalid", w.do("signin", fields{"name": " ", "ticket": "user:7"}).Code)
-		w.must("register", []byte("\ufeff{\"name\": \"x\", \"password\": \"12345678\"}\r\n"))
+		w.must("register", []byte("\ufeff{\"name\": \"x\", \"password\": \"correct horse\"}\r\n"))
 	})
 }
 

@@ -45,8 +45,7 @@ type Config struct {
 	// SendNotice runs like SendReset. Optional.
 	SendNotice func(ctx context.Context, account Account, action string) error
 
-	// Passwords is the policy for new passwords. The default accepts the same as AnyPassword, and is a
-	// finding on a production server.
+	// Passwords is the policy for new passwords. Defaults to StrongPasswords.
 	Passwords PasswordPolicy
 	// CheckPassword gets each new password that the policy accepts, normalized with NFKC. It refuses the
 	// password by returning a problem, which the player sees. After an error, the client is told to retry.
@@ -100,7 +99,7 @@ func (c *Config) complete() (map[string]provider, error) {
 	if !(cost{c.HashKiB, c.HashPasses}).valid() {
 		return nil, badConfig("HashKiB must be from %d to %d, and HashPasses at most %d", minHashKiB, maxHashKiB, maxHashPasses)
 	}
-	if c.Passwords > StrongPasswords {
+	if c.Passwords > AnyPassword {
 		return nil, badConfig("Passwords must be StrongPasswords or AnyPassword")
 	}
 	total := 0
@@ -134,16 +133,8 @@ func (c *Config) complete() (map[string]provider, error) {
 	return providers, nil
 }
 
-// findings reports the unsafe defaults, which remain for the sake of existing games.
+// findings reports unsafe settings.
 func (c *Config) findings() (found []admin.Finding) {
-	if c.Passwords == 0 {
-		found = append(found, admin.Finding{
-			Rule: "account-settings", Weight: 20,
-			What: "Accounts have no password policy.", WhatZh: "账号未设置密码策略。",
-			Why:   "Players can choose passwords such as 12345678. Set account.Config.Passwords to StrongPasswords, or to AnyPassword to allow that.",
-			WhyZh: "玩家可以使用 12345678 之类的密码。请将 account.Config.Passwords 设为 StrongPasswords；如确要允许，请设为 AnyPassword。",
-		})
-	}
 	if c.SendReset != nil && c.SendConfirm == nil {
 		found = append(found, admin.Finding{
 			Rule: "account-settings", Weight: 20,

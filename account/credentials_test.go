@@ -142,7 +142,7 @@ func TestPasswordPolicy(t *testing.T) {
 		}
 		return map[string]string{"name of the game": "too obvious, " + a.Name}[password], nil
 	}
-	run(t, 1, account.Config{Passwords: account.StrongPasswords, CheckPassword: check}, func(t *testing.T, w *world) {
+	run(t, 1, account.Config{CheckPassword: check}, func(t *testing.T, w *world) {
 		identity := fields{"name": "Dragon Slayer", "email": "a.smith@mail.test"}
 		ann := w.must("register", with(identity, fields{"password": password}))
 		reset, err := w.accounts().IssueReset(t.Context(), ann.Account.ID)
@@ -159,6 +159,16 @@ func TestPasswordPolicy(t *testing.T) {
 		w.refuses("busy", "register", fields{"name": "bob", "password": "the check fails"})
 		require.Contains(t, w.logged(), "cannot check (secret)")
 		w.must("register", named("or"))
+	})
+}
+
+func TestWeakPasswordOutlastsItsPolicy(t *testing.T) {
+	weak := fields{"name": "ann", "password": "password"}
+	run(t, 1, account.Config{Passwords: account.AnyPassword}, func(_ *testing.T, w *world) { w.must("register", weak) })
+	run(t, 1, account.Config{}, func(t *testing.T, w *world) {
+		w.refuses("invalid", "register", weak)
+		w.accounts().StoreAsReleased(t, "ann", "", "password")
+		w.must("password", with(weak, fields{"token": w.must("signin", weak).Token, "newPassword": password}))
 	})
 }
 

@@ -38,7 +38,7 @@ func Example() {
 		Documents: []*orm.Type{orm.Document[MinerData]("player")},
 		Parts: []server.Part{
 			gate.Part(gate.PartConfig{}),
-			account.Part(account.Config{Passwords: account.StrongPasswords}),
+			account.Part(account.Config{}),
 		},
 	})
 	defer stop()

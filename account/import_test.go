@@ -22,7 +22,7 @@ const (
 )
 
 func TestImportedHashes(t *testing.T) {
-	run(t, 1, account.Config{Passwords: account.StrongPasswords}, func(t *testing.T, w *world) {
+	run(t, 1, account.Config{}, func(t *testing.T, w *world) {
 		for i, c := range []struct{ hash, password string }{
 			{earlierHash, earlierPassword},
 			{strings.Replace(earlierHash, "2b", "2y", 1), earlierPassword},

@@ -22,11 +22,11 @@ import (
 type PasswordPolicy uint8
 
 const (
+	// StrongPasswords is the default. It refuses about 18,000 common passwords, simple repetitions and sequences,
+	// and passwords that contain the player's name or the part of the address before the @.
+	StrongPasswords PasswordPolicy = iota
 	// AnyPassword accepts all of them.
-	AnyPassword PasswordPolicy = iota + 1
-	// StrongPasswords refuses about 18,000 common passwords, simple repetitions and sequences, and passwords
-	// that contain the player's name or the part of the address before the @.
-	StrongPasswords
+	AnyPassword
 )
 
 // commonPasswords is a list from the project zxcvbn-ts; see NOTICE.

@@ -22,6 +22,6 @@ func TestUnsafeDefaultsAreFindings(t *testing.T) {
 	production := func(cfg *server.Config) { cfg.Proxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")} }
 	send := func(context.Context, account.Account, string) error { return nil }
 	require.Zero(t, count(account.Config{SendReset: send}, nil))
-	require.Equal(t, 2, count(account.Config{SendReset: send}, production))
-	require.Zero(t, count(account.Config{SendReset: send, SendConfirm: send, Passwords: account.AnyPassword}, production))
+	require.Equal(t, 1, count(account.Config{SendReset: send}, production))
+	require.Zero(t, count(account.Config{SendReset: send, SendConfirm: send}, production))
 }

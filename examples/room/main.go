@@ -47,7 +47,7 @@ func assembly() server.Config {
 		Documents: []*orm.Type{orm.Document[PlayerData]("player"), orm.Document[GameData]("game", orm.ShortLived())},
 		Parts: []server.Part{
 			gate.Part(gate.PartConfig{}),
-			account.Part(account.Config{Passwords: account.StrongPasswords}),
+			account.Part(account.Config{}),
 			room.Part(room.Config{MaxParty: maxSeats}),
 			matchmaking.Part(matchmaking.Config[Ticket]{Rule: byArrival, Begin: room.Begin[Ticket]("game"), MaxParty: maxSeats}),
 			leaderboard.Part(leaderboard.Config{Boards: map[leaderboard.Board]leaderboard.Rules{allTime: {Scoring: leaderboard.Sum}}}),

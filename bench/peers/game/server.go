@@ -43,7 +43,6 @@ func serve(game server.Config) {
 	game.Parts = append([]server.Part{
 		gate.Part(gate.PartConfig{}),
 		account.Part(account.Config{
-			Passwords:   account.StrongPasswords,
 			SendConfirm: noMail, SendReset: noMail, SendNotice: noMail,
 		}),
 		console.Part(console.Config{}),

@@ -150,7 +150,7 @@ func assembly(dir string, store orm.Store, matches chan<- string) server.Config 
 		Documents: []*orm.Type{orm.Document[playerData]("player")},
 		Parts: []server.Part{
 			gate.Part(gate.PartConfig{}),
-			account.Part(account.Config{Passwords: account.StrongPasswords}),
+			account.Part(account.Config{}),
 			mq.Part(mq.Config{MaxBytes: 16 << 20}),
 			leaderboard.Part(leaderboard.Config{Families: map[leaderboard.Family]leaderboard.Rules{levels: {Scoring: leaderboard.Sum}}}),
 			matchmaking.Part(matchmaking.Config[int]{Rule: matchmaking.ByRating[int](nil, matchmaking.RatingRule{Size: 1}), Begin: begin}),

@@ -42,7 +42,6 @@ func assembly() server.Config {
 		Parts: []server.Part{
 			gate.Part(gate.PartConfig{}), // serves /login and /gate
 			account.Part(account.Config{
-				Passwords:   account.StrongPasswords,
 				SendConfirm: sendConfirm, SendReset: sendReset, SendNotice: sendNotice,
 			}),
 			account.MailPart(), // reads SMTP_ADDR; see README.md
