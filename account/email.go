@@ -49,8 +49,7 @@ func (a *Accounts) admitEmail(ctx context.Context, t *attempt, email string) err
 	if a.cfg.SendConfirm == nil || email == "" {
 		return a.migrateClaims(ctx, email)
 	}
-	// A limit for the mailbox alone would let a stranger block its owner.
-	return t.take(ctx, "mailbox "+mailKey(email)+network(t.addr, 48).String(), 5, 20*time.Minute)
+	return t.mailTo(ctx, mailKey(email))
 }
 
 // offerEmail stores the address that a player has entered, if any. It returns the token to send, or "".

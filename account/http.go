@@ -96,7 +96,7 @@ func (q *request) check() error {
 }
 
 func (a *Accounts) serve(w http.ResponseWriter, r *http.Request) {
-	ctx, cancel := context.WithTimeout(r.Context(), requestTimeout)
+	ctx, cancel := context.WithTimeout(withClaimedAddress(r.Context(), r), requestTimeout)
 	defer cancel()
 	var result any
 	q, err := readRequest(r.Body)

@@ -93,13 +93,15 @@ func (t *throttleActor) makeRoom(now time.Duration) {
 type attempt struct {
 	node  *troupe.Node
 	addr  netip.Addr
-	known bool
-	taken []bucket
+	known bool // see server.ClientAddr
+	// claimed is the claimedAddress, or else addr.
+	claimed netip.Addr
+	taken   []bucket
 }
 
 func (a *Accounts) newAttempt(ctx context.Context) *attempt {
 	addr, known := server.ClientAddr(ctx)
-	return &attempt{node: a.node, addr: addr, known: known}
+	return &attempt{node: a.node, addr: addr, known: known, claimed: cmp.Or(claimedAddress(ctx), addr)}
 }
 
 // network returns an IPv4 address, or that many bits of an IPv6 address.
@@ -148,20 +150,42 @@ func (t *attempt) guess(ctx context.Context, subject string, device *token) erro
 	if err := t.fromAddress(ctx, "guess", 300); err != nil {
 		return err
 	}
-	if err := t.take(ctx, "pair "+subject+network(t.addr, 64).String(), 5, 5*time.Minute); err != nil {
-		return err
+	if t.known { // an unknown address may be that of the owner too
+		if err := t.take(ctx, "pair "+subject+network(t.addr, 64).String(), 5, 5*time.Minute); err != nil {
+			return err
+		}
 	}
 	err := t.take(ctx, "name "+subject, 20, 30*time.Minute)
 	if throttled := (*refusal)(nil); !errors.As(err, &throttled) {
 		return err
 	}
-	// Strangers have used up those attempts. A few networks cannot use up the reserve too.
-	if t.known {
-		if err := t.take(ctx, "reserve "+subject+network(t.addr, 48).String(), 3, 4*time.Hour); err != nil {
-			return err
-		}
+	// Strangers have used up those attempts. The reserve remains.
+	if err := t.takeShareOfReserve(ctx, subject); err != nil {
+		return err
 	}
 	return t.take(ctx, "total "+subject, 60, 30*time.Minute)
+}
+
+// takeShareOfReserve keeps one network from using up a subject's reserve. Each share is smaller than the
+// reserve, and refills more slowly.
+func (t *attempt) takeShareOfReserve(ctx context.Context, subject string) error {
+	if t.known {
+		return t.take(ctx, "reserve "+subject+network(t.addr, 48).String(), 3, 4*time.Hour)
+	}
+	// These shares are large, because all clients may have the same addresses.
+	if err := t.take(ctx, "claimed reserve "+subject+network(t.claimed, 48).String(), 50, time.Hour); err != nil {
+		return err
+	}
+	return t.take(ctx, "proxy reserve "+subject+network(t.addr, 48).String(), 55, 40*time.Minute)
+}
+
+// mailTo admits a confirmation mail. A limit for the mailbox alone would let a stranger block its owner.
+func (t *attempt) mailTo(ctx context.Context, mailbox string) error {
+	err := t.take(ctx, "mailbox "+mailbox+network(t.claimed, 48).String(), 5, 20*time.Minute)
+	if err != nil || t.known {
+		return err
+	}
+	return t.take(ctx, "proxy mailbox "+mailbox+network(t.addr, 48).String(), 10, 10*time.Minute)
 }
 
 // settle refunds the attempt unless it counts.
