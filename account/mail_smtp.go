@@ -28,7 +28,7 @@ var errNoMailServer = errors.New("set SMTP_ADDR to the HOST:PORT of a mail serve
 
 type mailServer struct {
 	host, port     string
-	implicitTLS    bool // otherwise STARTTLS, if the server offers it
+	implicitTLS    bool // otherwise STARTTLS, which only a server on loopback may lack
 	tls            *tls.Config
 	from           *mail.Address
 	user, password string
@@ -145,13 +145,14 @@ func (s *mailServer) openSession(conn net.Conn) (*smtp.Client, error) {
 			return nil, fmt.Errorf("start TLS: %w", err)
 		}
 	}
-	if s.user == "" {
-		return client, nil
-	}
 	_, encrypted := client.TLSConnectionState()
 	isLocal := s.host == "localhost" || net.ParseIP(s.host).IsLoopback()
 	if !encrypted && !isLocal {
-		return nil, errors.New("the mail server offers no STARTTLS, which the login needs; try port 465 or 587 in SMTP_ADDR")
+		return nil, errors.New("the mail server offers no STARTTLS, and only one on loopback gets mail without TLS; " +
+			"turn TLS on in that server, or try port 465 or 587 in SMTP_ADDR")
+	}
+	if s.user == "" {
+		return client, nil
 	}
 	if err := client.Auth(&mailLogin{user: s.user, password: s.password}); err != nil {
 		return nil, fmt.Errorf("log in: %w; check SMTP_USER and SMTP_PASSWORD", err)

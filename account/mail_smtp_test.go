@@ -12,6 +12,7 @@ import (
 	"net"
 	"net/http/httptest"
 	"net/mail"
+	"net/textproto"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -80,6 +81,33 @@ func TestMailEndsWithItsContext(t *testing.T) {
 			defer cancel()
 			require.ErrorIs(t, s.sendOver(ctx, near, mailMessage{}), context.DeadlineExceeded)
 		})
+	}
+}
+
+func TestMailLeavesTheMachineOnlyOverTLS(t *testing.T) {
+	for host, isLocal := range map[string]bool{"localhost": true, "127.0.0.1": true, "[::1]": true, "mail.example": false, "relay": false, "10.0.0.1": false} {
+		for _, login := range []string{"", "game"} {
+			s, err := mailServerWith(t, host, "g@game.example", login, login)
+			require.NoError(t, err)
+			near, far := net.Pipe()
+			afterGreeting := make(chan string, 1)
+			go func() { // a server without STARTTLS
+				relay := textproto.NewConn(far)
+				defer relay.Close()
+				relay.PrintfLine("220 ready")
+				relay.ReadLine()
+				relay.PrintfLine("250-hello\r\n250 AUTH PLAIN")
+				command, _ := relay.ReadLine()
+				afterGreeting <- command
+			}()
+			err = s.sendOver(t.Context(), near, mailMessage{to: "ann@mail.test"})
+			if isLocal {
+				require.Regexp(t, "^(MAIL|AUTH) ", <-afterGreeting, host)
+			} else {
+				require.Empty(t, <-afterGreeting, host)
+				require.ErrorContains(t, err, "no STARTTLS", host)
+			}
+		}
 	}
 }
 
@@ -177,10 +205,4 @@ func TestMailWithARealServer(t *testing.T) {
 
 	deliver(s, "安@邮件.test", "Hello", "text")
 	require.ErrorContains(t, connect("plain").send(t.Context(), mailMessage{to: "安@邮件.test"}), "only ASCII addresses")
-
-	remote := connect("plain")
-	conn, err := net.Dial("tcp", net.JoinHostPort(remote.host, remote.port))
-	require.NoError(t, err)
-	remote.host = "mail.example"
-	require.ErrorContains(t, remote.sendOver(t.Context(), conn, ann), "no STARTTLS", "the password would be readable")
 }
