@@ -34,6 +34,8 @@ func TestAccess(t *testing.T) {
 	}
 	ca, other := "&ssl-ca="+dir+"/ca.pem", "&ssl-ca="+dir+"/other.pem"
 	for _, c := range []struct{ user, host, query, fails string }{
+		{"ann", "127.0.0.1", "", ""},
+		{"ann", "127.0.0.1", "tls=false", "Access denied"},
 		{"ann", "127.0.0.1", "ssl-mode=PREFERRED", ""},
 		{"ann", "127.0.0.1", "ssl-mode=REQUIRED", ""},
 		{"ann", "127.0.0.1", "ssl-mode=VERIFY_CA" + ca, ""},

@@ -78,9 +78,9 @@ func (p *tlsParams) add(name, value string) error {
 	return nil
 }
 
-// apply combines the parameters with the driver's own, tls, which cfg has parsed.
+// apply combines the parameters with the driver's own, tls, which cfg has parsed. The default is tlsPreferred.
 func (p tlsParams) apply(cfg *mysql.Config) error {
-	if p == (tlsParams{}) {
+	if p == (tlsParams{}) && cfg.TLSConfig != "" {
 		return nil
 	}
 	switch cfg.TLSConfig {
@@ -111,8 +111,10 @@ func (p tlsParams) apply(cfg *mysql.Config) error {
 		p.mode = max(p.mode, tlsRequired)
 	}
 	switch {
-	case p.mode == tlsUnset:
+	case p.mode == tlsUnset && (p.off || !isTCP(cfg)): // a Unix socket or a tunnel needs no TLS
 		return nil
+	case p.mode == tlsUnset:
+		p.mode = tlsPreferred
 	case p.off:
 		return errors.New("the URL turns TLS both on and off; keep only " + tlsRemedy)
 	}
@@ -125,7 +127,7 @@ func (p tlsParams) apply(cfg *mysql.Config) error {
 func (p tlsParams) config(host string) (*tls.Config, error) {
 	config := &tls.Config{
 		ServerName: host, MinVersion: cmp.Or(p.minVersion, tls.VersionTLS12),
-		InsecureSkipVerify: p.mode < tlsVerifyIdentity, //nolint:gosec // the URL has chosen that mode
+		InsecureSkipVerify: p.mode < tlsVerifyIdentity, //nolint:gosec // only the stronger modes verify the server
 	}
 	if p.ca != "" {
 		pem, err := os.ReadFile(p.ca)

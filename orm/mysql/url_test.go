@@ -66,7 +66,12 @@ func modeOf(cfg *mysql.Config) tlsMode {
 func TestURLModes(t *testing.T) {
 	ca := writeCerts(t, t.TempDir()) + "/ca.pem"
 	for query, want := range map[string]tlsMode{
-		"ssl-mode=DISABLED":                                   tlsUnset,
+		"":                               tlsPreferred,
+		"requireSSL=false&timeout=5s":    tlsPreferred,
+		"tls=false":                      tlsUnset,
+		"tls=skip-verify":                tlsRequired,
+		"socket=/run/mysqld/mysqld.sock": tlsUnset,
+		"ssl-mode=DISABLED":              tlsUnset,
 		"useSSL=false&allowPublicKeyRetrieval=true":           tlsUnset,
 		"ssl-mode=PREFERRED":                                  tlsPreferred,
 		"ssl-mode=REQUIRED":                                   tlsRequired,
