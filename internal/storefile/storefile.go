@@ -57,3 +57,13 @@ func CreateBolt(path string) error {
 		return db.Close()
 	})
 }
+
+// MakePrivate removes the permissions of the group and of others from an existing file. A file keeps its mode if it
+// belongs to another user, or its file system has no modes: the game must still start on such a volume.
+func MakePrivate(path string) {
+	const groupAndOthers = 0o077
+	info, err := os.Stat(path)
+	if err == nil && info.Mode().IsRegular() && info.Mode()&groupAndOthers != 0 {
+		_ = os.Chmod(path, info.Mode()&^groupAndOthers)
+	}
+}

@@ -85,6 +85,9 @@ func Open(path string, opts Options) (*Store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("orm/bolt: open %s: %w", path, err)
 	}
+	if !opts.ReadOnly {
+		storefile.MakePrivate(path)
+	}
 	return &Store{
 		db: db, maxFences: opts.MaxFences, share: share.New(2 * max(2, runtime.GOMAXPROCS(0))),
 		tables: make(map[*orm.Table]*table), names: make(map[string]*table),

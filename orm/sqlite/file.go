@@ -6,8 +6,10 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net/url"
 	"os"
+	"path/filepath"
 
 	"modernc.org/sqlite"
 	sqlite3 "modernc.org/sqlite/lib"
@@ -22,7 +24,7 @@ func prepareFile(path string, params url.Values) error {
 	}
 	info, err := os.Stat(path)
 	if err != nil {
-		return storefile.Create(path, func(temporary string) error { return withFile(temporary, params, (*sql.DB).Ping) })
+		return createFile(path, params)
 	}
 	// SQLite reads the missing part of a page as zeros. After a crash, its log has that page.
 	wal, err := os.Stat(path + "-wal")
@@ -44,6 +46,41 @@ func prepareFile(path string, params url.Values) error {
 		}
 		return err
 	})
+}
+
+// createFile creates a database with mode 0600. SQLite itself would use 0644, but gives the -wal and -shm files the database's mode.
+func createFile(path string, params url.Values) error {
+	err := storefile.Create(path, func(temporary string) error {
+		if err := createEmpty(temporary); err != nil {
+			return err
+		}
+		return withFile(temporary, params, (*sql.DB).Ping)
+	})
+	if err != nil {
+		return err
+	}
+	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) { // the file system has no hard links, or path is a symbolic link
+		return createEmpty(path)
+	}
+	return nil
+}
+
+func createEmpty(path string) error {
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o600)
+	if err != nil {
+		return err
+	}
+	return f.Close()
+}
+
+// makePrivate corrects the mode of a database that another program, or an earlier version, has created.
+func makePrivate(path string) {
+	if target, err := filepath.EvalSymlinks(path); err == nil { // SQLite keeps its other files beside the target
+		path = target
+	}
+	for _, suffix := range []string{"", "-wal", "-shm"} {
+		storefile.MakePrivate(path + suffix)
+	}
 }
 
 func withFile(path string, params url.Values, f func(*sql.DB) error) error {

@@ -43,6 +43,7 @@ type Options struct {
 }
 
 // Open opens or creates the database file at path, in WAL mode. It refuses a truncated file.
+// Unless the store is ReadOnly, it makes the file accessible only to its owner.
 func Open(path string, opts Options) (sqldoc.LaterStore, error) {
 	if path == "" { // SQLite would use a temporary file
 		return sqldoc.LaterStore{}, fmt.Errorf("orm/sqlite: %w: the path of the database file is empty", orm.ErrConfig)
@@ -64,6 +65,9 @@ func Open(path string, opts Options) (sqldoc.LaterStore, error) {
 	}
 	if err := prepareFile(path, q); err != nil {
 		return sqldoc.LaterStore{}, fmt.Errorf("orm/sqlite: open %s: %w", path, err)
+	}
+	if !opts.ReadOnly {
+		makePrivate(path)
 	}
 	db, reads, err := openPools(path, q)
 	if err != nil {

@@ -85,7 +85,7 @@ func openStores(dir string, mem *Memory, logger hclog.Logger) (stores, error) {
 	case err != nil:
 		return stores{}, fmt.Errorf("metastore: open %s: %w", dir, err)
 	}
-	snaps, err := raft.NewFileSnapshotStoreWithLogger(dir, snapshotsKept, logger)
+	snaps, err := openSnapshots(dir, logger)
 	if err != nil {
 		_ = bolt.Close()
 		return stores{}, fmt.Errorf("metastore: snapshots in %s: %w", dir, err)
@@ -95,6 +95,14 @@ func openStores(dir string, mem *Memory, logger hclog.Logger) (stores, error) {
 		return stores{}, errors.Join(err, bolt.Close())
 	}
 	return s, nil
+}
+
+// openSnapshots creates the folder itself, because package raft would let all users read the snapshots.
+func openSnapshots(dir string, logger hclog.Logger) (*raft.FileSnapshotStore, error) {
+	if err := os.MkdirAll(filepath.Join(dir, snapshotsDir), 0o700); err != nil {
+		return nil, err
+	}
+	return raft.NewFileSnapshotStoreWithLogger(dir, snapshotsKept, logger)
 }
 
 // openLog opens the log's file, and creates it if it is missing.
