@@ -15,6 +15,8 @@ import (
 
 	"github.com/coreos/go-oidc/v3/oidc/oidctest"
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/tokenbucket"
 )
 
 func TestKnownKeysOutlastRenewal(t *testing.T) {
@@ -77,18 +79,19 @@ func TestNewKeyAfterDownloadsAreUsedUp(t *testing.T) {
 	withdrawn := issue("1", true)
 	issue("2", true)
 	require.ErrorIs(t, verify(withdrawn), ErrTicket)
-	nextDownload := func(at time.Time) {
+	useDownloads := func(count float64) {
 		downloads := v.current.Load().downloads
 		downloads.mu.Lock()
 		defer downloads.mu.Unlock()
-		downloads.full = at
+		downloads.limit = tokenbucket.Bucket{}
+		downloads.limit.Take(tokenbucket.Now(), count, tokenbucket.Every(downloadEvery), downloadBurst)
 	}
-	nextDownload(time.Now().Add(time.Hour))
+	useDownloads(1000)
 
 	valid := issue("3", true)
 	require.ErrorContains(t, verify(valid), "limit on downloads")
 	require.NotErrorIs(t, verify(valid), ErrTicket)
 	require.ErrorIs(t, verify(issue("2", false)), ErrTicket, "a wrong signature with a known key")
-	nextDownload(time.Time{})
+	useDownloads(0)
 	require.Eventually(t, func() bool { return verify(valid) == nil }, time.Minute, time.Millisecond)
 }
