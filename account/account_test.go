@@ -105,7 +105,7 @@ func TestNamesAndPasswordsAsTyped(t *testing.T) {
 				require.Equal(t, id, w.must("signin", fields{"name": name, "password": password}).Account.ID, "%q", name)
 			}
 		}
-		for i, p := range [][2]string{{"пароль-йёж", "пароль-и\u0306е\u0308ж"}, {"我的密码很长很长", "我的密码很长很长"}, {"كلمة السر ❤️", "كلمة السر ❤️"}, {" spaces\u00a0", " spaces "}} {
+		for i, p := range [][2]string{{"пароль-йёж", "пароль-и\u0306е\u0308ж"}, {"我的密码很长很长", "我的密码很长很长"}, {"كلمة السر ❤️", "كلمة السر ❤️"}, {" outer spaces\u00a0", " outer spaces "}} {
 			w.must("register", fields{"name": fmt.Sprint("p", i), "password": p[0]})
 			w.must("signin", fields{"name": fmt.Sprint("p", i), "password": p[1]})
 			require.Equal(t, "wrong", w.do("signin", fields{"name": fmt.Sprint("p", i), "password": p[0] + " "}).Code)

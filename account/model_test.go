@@ -34,7 +34,7 @@ type model struct {
 }
 
 const (
-	secondPassword = "the second person's"
+	secondPassword = "another person's words"
 	secondMail     = "second@mail.test"
 )
 
@@ -65,29 +65,30 @@ func (m *model) own(action string, body ...fields) bool {
 
 func (m *model) ownerActs() {
 	fresh, provider := fmt.Sprint("owner-no-", m.serial), pick(m, "steam", "console")
+	newPassword := fmt.Sprint("phrase-no-", m.serial)
 	others := slices.DeleteFunc(slices.Clone(m.providers), func(p string) bool { return p == provider })
 	action := pick(m, "register", "name", "password", "link", "unlink", "signout", "email", "reset")
-	body := fields{"name": fresh, "newPassword": fresh, "provider": provider, "ticket": "user:owner"}
+	body := fields{"name": fresh, "newPassword": newPassword, "provider": provider, "ticket": "user:owner"}
 	switch action {
 	case "email":
 		m.changeEmail(fresh + "@mail.test")
 		return
 	case "reset":
-		m.reset(fresh)
+		m.reset(newPassword)
 		return
 	case "register":
-		body["password"] = fresh
+		body["password"] = newPassword
 	}
 	if !m.own(action, body) {
 		return
 	}
 	switch action {
 	case "register":
-		m.name, m.password = fresh, fresh
+		m.name, m.password = newPassword, newPassword
 	case "name":
 		m.name = fresh
 	case "password":
-		m.password = fresh
+		m.password = newPassword
 	case "link":
 		m.providers = append(others, provider)
 	case "unlink":
