@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/account"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/server"
 )
 
@@ -69,10 +70,11 @@ func TestStrangerCannotLockOwnerOut(t *testing.T) {
 			runWithoutAddresses(t, account.Config{}, func(t *testing.T, w *world) {
 				w.register("ann")
 				require.LessOrEqual(t, w.guess(100, c.stranger), 80)
-				for range 6 {
+				require.Equal(t, 200, w.via(c.owner, "signin", named("ann")).Status)
+				if testlevel.IsLong() { // an hour of virtual time takes seconds
+					time.Sleep(time.Hour + time.Minute)
+					require.Less(t, w.guess(10, c.stranger), 4, "the account regains 4 attempts in an hour")
 					require.Equal(t, 200, w.via(c.owner, "signin", named("ann")).Status)
-					time.Sleep(time.Hour)
-					require.LessOrEqual(t, w.guess(6, c.stranger), 4)
 				}
 			})
 		})

@@ -84,7 +84,7 @@ func (m *model) ownerActs() {
 	}
 	switch action {
 	case "register":
-		m.name, m.password = newPassword, newPassword
+		m.name, m.password = fresh, newPassword
 	case "name":
 		m.name = fresh
 	case "password":
