@@ -105,7 +105,7 @@ func TestNamesAndPasswordsAsTyped(t *testing.T) {
 				require.Equal(t, id, w.must("signin", fields{"name": name, "password": password}).Account.ID, "%q", name)
 			}
 		}
-		for i, p := range [][2]string{{"пароль-йёж", "пароль-и\u0306е\u0308ж"}, {"我的密码很长很长", "我的密码很长很长"}, {"كلمة السر ❤️", "كلمة السر ❤️"}, {" spaces\u00a0", " spaces "}} {
+		for i, p := range [][2]string{{"пароль-йёж", "пароль-и\u0306е\u0308ж"}, {"我的密码很长很长", "我的密码很长很长"}, {"كلمة السر ❤️", "كلمة السر ❤️"}, {" outer spaces\u00a0", " outer spaces "}} {
 			w.must("register", fields{"name": fmt.Sprint("p", i), "password": p[0]})
 			w.must("signin", fields{"name": fmt.Sprint("p", i), "password": p[1]})
 			require.Equal(t, "wrong", w.do("signin", fields{"name": fmt.Sprint("p", i), "password": p[0] + " "}).Code)
@@ -120,17 +120,17 @@ func TestNamesAndPasswordsAsTyped(t *testing.T) {
 			fields{"email": "a@b.test\r\nBcc: c", "password": password},
 			fields{"email": "a", "password": password},
 			fields{"name": "x", "password": "seven77"},
-			fields{"name": "x", "password": strings.Repeat("p", 1025)},
+			fields{"name": "x", "password": password + strings.Repeat("p", 1025-len(password))},
 			fields{"name": "x", "pasword": password},
 			fields{"name": 7},
 			[]byte(`{"name": "x", "password": "` + "\xef\xe0\xf0\xee\xeb\xfc\xf7\xe8\xea" + `"}`), // Windows-1251
-			[]byte(`{"name": "x", "password": "1234567\ud800"}`),
-			[]byte(`{"name": "x", "password": "12345678"} {}`), []byte("[]"), []byte(strings.Repeat(" ", 1<<20)),
+			[]byte(`{"name": "x", "password": "correct horse\ud800"}`),
+			[]byte(`{"name": "x", "password": "correct horse"} {}`), []byte("[]"), []byte(strings.Repeat(" ", 1<<20)),
 		} {
 			require.Equal(t, "invalid", w.do("register", bad).Code, "%.80q", bad)
 		}
 		require.Equal(t, "invalid", w.do("signin", fields{"name": " ", "ticket": "user:7"}).Code)
-		w.must("register", []byte("\ufeff{\"name\": \"x\", \"password\": \"12345678\"}\r\n"))
+		w.must("register", []byte("\ufeff{\"name\": \"x\", \"password\": \"correct horse\"}\r\n"))
 	})
 }
 

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/tokenbucket"
 	"github.com/troupe-go/troupe/server"
 )
 
@@ -34,46 +35,56 @@ type bucket struct {
 // throttleActor is a shard of the buckets of the cluster. They are in memory only.
 type throttleActor struct {
 	troupe.Actor
-	full map[string]time.Time // when each bucket is full again
+	buckets map[string]bucketState
+}
+
+type bucketState struct {
+	attempts tokenbucket.Bucket
+	rate     float64
+}
+
+func (s *bucketState) untilFull(now time.Duration) time.Duration {
+	return s.attempts.UntilFull(now, s.rate)
 }
 
 // Take takes an attempt, or returns the time until there is one.
 func (t *throttleActor) Take(_ context.Context, b bucket) (wait time.Duration, _ error) {
-	now := time.Now()
-	full, known := t.full[b.Key]
-	if full.Before(now) {
-		full = now
-	}
-	if wait = full.Sub(now) - time.Duration(b.Burst-1)*b.Every; wait > 0 {
-		return wait, nil
+	now := tokenbucket.Now()
+	state, known := t.buckets[b.Key]
+	state.rate = tokenbucket.Every(b.Every)
+	wait = state.attempts.Take(now, 1, state.rate, float64(b.Burst))
+	if wait > 0 {
+		return wait, nil // the debt is not stored
 	}
 	if !known {
 		t.makeRoom(now)
 	}
-	t.full[b.Key] = full.Add(b.Every)
+	t.buckets[b.Key] = state
 	return 0, nil
 }
 
 // Refund gives an attempt back.
 func (t *throttleActor) Refund(_ context.Context, b bucket) error {
-	if full, ok := t.full[b.Key]; ok {
-		if t.full[b.Key] = full.Add(-b.Every); !t.full[b.Key].After(time.Now()) {
-			delete(t.full, b.Key)
-		}
+	state := t.buckets[b.Key]
+	state.attempts.Refund(1)
+	if state.untilFull(tokenbucket.Now()) == 0 {
+		delete(t.buckets, b.Key)
+	} else {
+		t.buckets[b.Key] = state
 	}
 	return nil
 }
 
 // makeRoom drops the fullest buckets first, so that a flood of new names does not reset an empty one.
-func (t *throttleActor) makeRoom(now time.Time) {
-	if t.full == nil {
-		t.full = make(map[string]time.Time)
+func (t *throttleActor) makeRoom(now time.Duration) {
+	if t.buckets == nil {
+		t.buckets = make(map[string]bucketState)
 	}
-	if len(t.full) < maxBuckets {
+	if len(t.buckets) < maxBuckets {
 		return
 	}
-	for within := time.Second; len(t.full) > maxBuckets*3/4; within *= 2 {
-		maps.DeleteFunc(t.full, func(_ string, full time.Time) bool { return full.Sub(now) < within })
+	for within := time.Second; len(t.buckets) > maxBuckets*3/4; within *= 2 {
+		maps.DeleteFunc(t.buckets, func(_ string, s bucketState) bool { return s.untilFull(now) < within })
 	}
 }
 
@@ -82,13 +93,15 @@ func (t *throttleActor) makeRoom(now time.Time) {
 type attempt struct {
 	node  *troupe.Node
 	addr  netip.Addr
-	known bool
-	taken []bucket
+	known bool // see server.ClientAddr
+	// claimed is the claimedAddress, or else addr.
+	claimed netip.Addr
+	taken   []bucket
 }
 
 func (a *Accounts) newAttempt(ctx context.Context) *attempt {
 	addr, known := server.ClientAddr(ctx)
-	return &attempt{node: a.node, addr: addr, known: known}
+	return &attempt{node: a.node, addr: addr, known: known, claimed: cmp.Or(claimedAddress(ctx), addr)}
 }
 
 // network returns an IPv4 address, or that many bits of an IPv6 address.
@@ -137,20 +150,42 @@ func (t *attempt) guess(ctx context.Context, subject string, device *token) erro
 	if err := t.fromAddress(ctx, "guess", 300); err != nil {
 		return err
 	}
-	if err := t.take(ctx, "pair "+subject+network(t.addr, 64).String(), 5, 5*time.Minute); err != nil {
-		return err
+	if t.known { // an unknown address may be that of the owner too
+		if err := t.take(ctx, "pair "+subject+network(t.addr, 64).String(), 5, 5*time.Minute); err != nil {
+			return err
+		}
 	}
 	err := t.take(ctx, "name "+subject, 20, 30*time.Minute)
 	if throttled := (*refusal)(nil); !errors.As(err, &throttled) {
 		return err
 	}
-	// Strangers have used up those attempts. A few networks cannot use up the reserve too.
-	if t.known {
-		if err := t.take(ctx, "reserve "+subject+network(t.addr, 48).String(), 3, 4*time.Hour); err != nil {
-			return err
-		}
+	// Strangers have used up those attempts. The reserve remains.
+	if err := t.takeShareOfReserve(ctx, subject); err != nil {
+		return err
 	}
 	return t.take(ctx, "total "+subject, 60, 30*time.Minute)
+}
+
+// takeShareOfReserve keeps one network from using up a subject's reserve. Each share is smaller than the
+// reserve, and refills more slowly.
+func (t *attempt) takeShareOfReserve(ctx context.Context, subject string) error {
+	if t.known {
+		return t.take(ctx, "reserve "+subject+network(t.addr, 48).String(), 3, 4*time.Hour)
+	}
+	// These shares are large, because all clients may have the same addresses.
+	if err := t.take(ctx, "claimed reserve "+subject+network(t.claimed, 48).String(), 50, time.Hour); err != nil {
+		return err
+	}
+	return t.take(ctx, "proxy reserve "+subject+network(t.addr, 48).String(), 55, 40*time.Minute)
+}
+
+// mailTo admits a confirmation mail. A limit for the mailbox alone would let a stranger block its owner.
+func (t *attempt) mailTo(ctx context.Context, mailbox string) error {
+	err := t.take(ctx, "mailbox "+mailbox+network(t.claimed, 48).String(), 5, 20*time.Minute)
+	if err != nil || t.known {
+		return err
+	}
+	return t.take(ctx, "proxy mailbox "+mailbox+network(t.addr, 48).String(), 10, 10*time.Minute)
 }
 
 // settle refunds the attempt unless it counts.
