@@ -37,7 +37,7 @@ func (a *Accounts) adminHandler() http.Handler {
 			}
 		})
 	}
-	return mux
+	return admin.Guarded{Handler: mux}
 }
 
 // profile is an account as operators see it.

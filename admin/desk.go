@@ -108,6 +108,8 @@ var pageName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,39}$`)
 // Mount serves page under name + "/". The page receives paths without this prefix. The page
 // with the empty name receives all paths that belong to no other page.
 //
+// A request with another method than GET or HEAD needs the permission Operate, unless page is a Guarded.
+//
 // A name has up to 40 lower-case letters, digits and '-', and starts with a letter. "api" is
 // reserved for the page with the empty name. Like http.ServeMux, Mount panics if the name is
 // invalid or already in use.
@@ -118,6 +120,11 @@ func (d *Desk) Mount(name string, page http.Handler) {
 	d.mount(name, page)
 }
 
+// Guarded is a page that checks the permission of each request itself, with Desk.Do or Desk.Check. Mount passes it the
+// POST requests of all users with the permission Look, so that it can offer actions below Operate. Pass it directly to
+// Mount, because a wrapper hides it. The pages of the library are of this type.
+type Guarded struct{ http.Handler }
+
 type privateHolder = private.Holder[private.Desk]
 
 // privateDesk implements private.Desk.
@@ -127,7 +134,7 @@ func (p privateDesk) MountAPI(name string, api http.Handler) {
 	if !pageName.MatchString(name) {
 		panic(fmt.Sprintf("admin: invalid API name %q", name))
 	}
-	p.desk.mount("_"+name, api)
+	p.desk.mount("_"+name, Guarded{api})
 }
 
 func (d *Desk) mount(name string, page http.Handler) {
@@ -233,10 +240,16 @@ func (d *Desk) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		page.ServeHTTP(w, inner)
 		return
 	}
+	if _, isGuarded := page.(Guarded); !isGuarded {
+		if _, err := d.Check(r, Act{Right: Operate}); err != nil {
+			WriteError(w, err)
+			return
+		}
+	}
 	answer := &statusWriter{ResponseWriter: w}
 	page.ServeHTTP(answer, inner)
 	if !v.declared.Load() && answer.status < http.StatusBadRequest { // a request that was refused has done nothing
-		d.log.Error("admin: page accepted a write request without Desk.Do, so it was not authorized or audited", "page", name, "path", rest)
+		d.log.Error("admin: page accepted a write request without Desk.Do, so it was not audited", "page", name, "path", rest)
 	}
 }
 

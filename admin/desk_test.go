@@ -157,6 +157,24 @@ func TestActs(t *testing.T) {
 	require.Equal(t, 3, page.done, "without an audit nothing is done")
 }
 
+func TestWritesNeedOperateUnlessThePageIsGuarded(t *testing.T) {
+	d := newDesk(t, admin.Config{Allow: everybody})
+	runs := 0
+	page := http.HandlerFunc(func(http.ResponseWriter, *http.Request) { runs++ })
+	d.Mount("careless", page)
+	d.Mount("guarded", admin.Guarded{Handler: page})
+	for _, may := range []string{"look", "read", "change"} {
+		for _, method := range []string{"POST", "PUT", "PATCH", "DELETE", "get"} {
+			w := send(d, method, "/careless/", "{}", func(r *http.Request) { r.Header.Set("May", may) })
+			require.Equal(t, http.StatusForbidden, w.Code, "%s with %s", method, may)
+		}
+	}
+	require.Zero(t, runs)
+	send(d, "POST", "/careless/", "{}", nil)
+	send(d, "POST", "/guarded/", "{}", func(r *http.Request) { r.Header.Set("May", "look") })
+	require.Equal(t, 2, runs)
+}
+
 func TestRefusalOfAStudiosOwnLogin(t *testing.T) {
 	d := newDesk(t, admin.Config{Allow: func(*http.Request, admin.Act) (string, error) {
 		return "", errors.New("not on the night shift")

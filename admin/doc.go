@@ -21,7 +21,8 @@
 // admin server checks the permission Look and refuses cross-origin requests and form posts. A
 // page that shows personal data calls [Desk.Check] with the permission [Read]. A page makes
 // every change through [Desk.Do], which checks the permission, writes the audit log and then
-// runs the action. Fields with the tag `troupe:",secret"` must never be shown; the pages of
+// runs the action. Only users with the permission [Operate] can POST to a page, unless it is [Guarded].
+// Fields with the tag `troupe:",secret"` must never be shown; the pages of
 // the library omit them.
 //
 // A page gets data from other nodes by queries. Each node registers a query handler with

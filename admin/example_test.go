@@ -29,7 +29,7 @@ func gifts(desk *admin.Desk) http.Handler {
 			admin.WriteError(w, err)
 		}
 	})
-	return mux
+	return admin.Guarded{Handler: mux} // the action needs less than Operate
 }
 
 // Two operators use a page of the game. Only one of them has the permission.

@@ -168,7 +168,7 @@ func byDefault(r *http.Request, right Right, dev bool) error {
 	case forwardedBy(r.Header) != "":
 		why = "the request was forwarded by a proxy (" + forwardedBy(r.Header) + ")"
 	case right > Look && !dev:
-		why = "local requests have only the permission look, unless admin.Config.Dev is set on a development machine"
+		why = "local requests have only the permission look, except in development mode (troupe dev, or admin.Config.Dev)"
 	default:
 		return nil
 	}

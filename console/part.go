@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/server"
 )
 
@@ -20,9 +21,9 @@ func Part(cfg Config) server.Part {
 	return server.Part{Name: "console", Start: mountVoters, Setup: func(_ context.Context, s *server.Server) error {
 		page := Handler(s.Admin(), cfg.forServer(s))
 		// Requests over the Unix socket do not pass through the server's HTTP handlers.
-		s.Admin().Mount("", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		s.Admin().Mount("", admin.Guarded{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			page.ServeHTTP(w, r.WithContext(server.NewContext(r.Context(), s)))
-		}))
+		})})
 		if s.AdminURL() != "" {
 			s.Announce("Console", s.AdminURL()+"/admin/")
 		}

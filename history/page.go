@@ -43,7 +43,7 @@ func (s *service) handler() http.Handler {
 	mux.HandleFunc("POST /export", s.export)
 	mux.HandleFunc("POST /erase", s.erase)
 	mux.HandleFunc("POST /resume", s.resume)
-	return mux
+	return admin.Guarded{Handler: mux}
 }
 
 // params are the parameters of a request. ref is zero if it names no actor.

@@ -54,7 +54,7 @@ func (f *Fixes) Handler() http.Handler {
 	mux.HandleFunc("POST /undo", f.act("undo fix", func(ctx context.Context, q *request, by rollout.Option) error {
 		return f.Undo(ctx, q.Why, by)
 	}))
-	return mux
+	return admin.Guarded{Handler: mux}
 }
 
 // act answers a request that changes something.

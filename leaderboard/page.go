@@ -56,7 +56,7 @@ func mountPage(desk *admin.Desk) {
 	for _, a := range actions {
 		handle("POST /"+a.verb, a.serve)
 	}
-	desk.Mount(commands.BoardsPage, mux)
+	desk.Mount(commands.BoardsPage, admin.Guarded{Handler: mux})
 }
 
 // reading checks a permission before it calls read.

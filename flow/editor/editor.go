@@ -74,7 +74,7 @@ func Handler(node *troupe.Node, charts *flow.Charts) http.Handler {
 	mux.HandleFunc("GET /applied", e.looks(e.applied))
 	mux.HandleFunc("POST /apply", e.serveApply)
 	mux.HandleFunc("POST /restore", e.serveRestore)
-	return mux
+	return admin.Guarded{Handler: mux}
 }
 
 // looks serves a request that needs only the permission Look.
