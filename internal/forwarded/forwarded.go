@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 // Package forwarded finds the address of an HTTP client behind the proxies that the operator has
-// named. Packages server and gate share it.
+// named, or behind that of a hosting platform. Packages server and gate share it.
 package forwarded
 
 import (
@@ -75,7 +75,7 @@ type Client struct {
 	Addr netip.Addr
 	// Known is false if Addr may be that of a proxy, which all clients share.
 	Known bool
-	// Forwarded is true if Addr is from X-Forwarded-For.
+	// Forwarded is true if Addr is from a header.
 	Forwarded bool
 }
 
@@ -112,6 +112,8 @@ func (p Proxies) client(r *http.Request) Client {
 // safe for concurrent use once its exported fields are set.
 type Resolver struct {
 	Proxies Proxies
+	// Header is Platform.Header if Proxies are those of a Platform, and otherwise empty.
+	Header string
 	// Hidden makes no client Known.
 	Hidden bool
 	Log    *slog.Logger
@@ -138,17 +140,25 @@ func (x *Resolver) Resolve(r *http.Request) (*http.Request, Client) {
 	if c, ok := FromContext(r.Context()); ok {
 		return r, c
 	}
-	c := x.Proxies.client(r)
+	c := x.client(r)
 	c.Known = c.Known && !x.Hidden
 	r = r.WithContext(NewContext(r.Context(), c))
 	if c.Forwarded {
 		r.RemoteAddr = netip.AddrPortFrom(c.Addr, 0).String()
 	}
 	x.checkHeaders(r, c)
-	if r.Method == http.MethodPost || r.Header["Upgrade"] != nil { // health checks have no client
+	isPlayer := r.Method == http.MethodPost || r.Header["Upgrade"] != nil // health checks have no client
+	if isPlayer && !x.Hidden {
 		x.checkClient(c)
 	}
 	return r, c
+}
+
+func (x *Resolver) client(r *http.Request) Client {
+	if x.Header != "" {
+		return Platform{x.Proxies, x.Header}.client(r)
+	}
+	return x.Proxies.client(r)
 }
 
 // checkHeaders warns about the headers of a proxy that is not named.
@@ -166,8 +176,10 @@ func (x *Resolver) checkHeaders(r *http.Request, c Client) {
 
 // checkClient warns if the client is a named proxy, or seems to be another proxy.
 func (x *Resolver) checkClient(c Client) {
-	named := x.Proxies.Contains(c.Addr)
+	named := !c.Known && x.Proxies.Contains(c.Addr)
 	switch {
+	case named && c.Forwarded && x.Header != "":
+		x.limit.Warn(x.Log, "server: the proxy reports a private address as the client; if that is another proxy, name all of them in -proxies", "address", c.Addr)
 	case named && c.Forwarded:
 		x.limit.Warn(x.Log, "server: X-Forwarded-For has only proxies; make each proxy keep the header of the previous one", "proxy", c.Addr)
 	case named:
