@@ -41,7 +41,8 @@ func TestMailPart(t *testing.T) {
 		variables            map[string]string
 		canMail, err, logged string
 	}{
-		"development":    {server.Config{}, map[string]string{"SMTP_ADDR": "?"}, "true", "", "Mail to ann@mail.test: Reset: the link"},
+		"development":    {server.Config{Dev: true}, map[string]string{"SMTP_ADDR": "?"}, "true", "", "Mail to ann@mail.test: Reset: the link"},
+		"no flags":       {server.Config{}, nil, "false", "set SMTP_ADDR", "players cannot confirm an address"},
 		"no mail server": {production, nil, "false", "set SMTP_ADDR", "players cannot confirm an address"},
 		"server is down": {production, down, "true", "check SMTP_ADDR", ""},
 	} {
@@ -70,7 +71,7 @@ func TestBadMailSettingsEndNew(t *testing.T) {
 		"SMTP_PASSWORD": {"SMTP_ADDR": "mail.example", "SMTP_FROM": "g@game.example", "SMTP_USER": "game"},
 		"PUBLIC_URL":    {"SMTP_ADDR": "mail.example", "SMTP_FROM": "g@game.example"},
 	} {
-		_, _, err := newMailingServer(t, server.Config{PlainText: true}, variables)
+		_, _, err := newMailingServer(t, server.Config{}, variables)
 		require.ErrorIs(t, err, server.ErrConfig)
 		require.ErrorContains(t, err, want)
 	}

@@ -22,6 +22,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/lane"
 	"github.com/troupe-go/troupe/internal/errorlog"
+	"github.com/troupe-go/troupe/internal/forwarded"
 	"github.com/troupe-go/troupe/internal/wakeup"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
@@ -302,6 +303,9 @@ func (p *part) start(ctx context.Context, s *server.Server) error {
 	g, err := p.cluster.NewGate(cfg)
 	if err != nil {
 		return err
+	}
+	if platform, ok := server.Shared[forwarded.Platform](s); ok {
+		g.clients.Header = platform.Header
 	}
 	s.Share(g)
 	s.Share(cfg.Keys)

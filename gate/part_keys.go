@@ -18,7 +18,7 @@ import (
 	"github.com/troupe-go/troupe/server"
 )
 
-// kindKeys names the kind of keyKeeper and its document type.
+// kindKeys names the kind of keyKeeper and its document type. Package server knows the table by this name.
 const kindKeys = "gate_keys"
 
 // storedKey is the ID of the keeper's secret.

@@ -27,7 +27,7 @@ import (
 
 func TestPart(t *testing.T) {
 	dir := t.TempDir()
-	s, err := server.New(t.Context(), server.Config{Offline: true, DataDir: dir, Parts: []server.Part{mq.Part(mq.Config{MaxBytes: 16 << 20})}})
+	s, err := server.New(t.Context(), server.Config{Dev: true, Offline: true, DataDir: dir, Parts: []server.Part{mq.Part(mq.Config{MaxBytes: 16 << 20})}})
 	require.NoError(t, err)
 	require.NoError(t, s.Start(t.Context()))
 	defer func() { require.NoError(t, s.Stop(t.Context())) }()

@@ -25,7 +25,7 @@ func (c *Config) offlineCommands() []commands.Command {
 		{Name: "check-documents", Summary: "read all documents and pending messages in -db with this build before its deploy; changes nothing", Setup: c.checkCommand},
 		{Name: "recover", Summary: "continue from this voter's Raft log after a majority of the voters is lost", Setup: c.offline(planRecover)},
 		{Name: "adopt", Summary: "create a new cluster on the database of a lost cluster", Setup: c.offline(planAdopt)},
-		{Name: "dev-copy", Summary: "make a copy of a cluster's database usable on a standalone node", Setup: c.offline(planDevCopy)},
+		{Name: "dev-copy", Summary: "prepare a copy of production's database for a standalone staging server", Setup: c.offline(planDevCopy)},
 		{Name: "copy-database", Args: "FROM TO", Summary: "move a stopped game to a new database; FROM and TO are values of -db; pass its usual -data", Setup: c.copyCommand},
 		{Name: "cancel-copy", Summary: "make the source of copy-database in -db usable again", Setup: c.offline(planCancelCopy)},
 		{Name: "certs ca", Summary: "create the cluster's certificate authority in -ca", Setup: c.certsCommand(createCA)},

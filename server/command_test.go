@@ -209,7 +209,7 @@ func (failingBackup) Backup(w io.Writer) error {
 
 func TestIncompleteBackupIsDiscarded(t *testing.T) {
 	dir, cfg := t.TempDir(), game(t.TempDir())
-	cfg.Store = failingBackup{ormtest.NewMemory()}
+	cfg.Dev, cfg.Store = true, failingBackup{ormtest.NewMemory()}
 	requireTyped(t, dir, "backup game.db -to "+start(t, cfg).AdminURL()+"/admin", 1, "incomplete")
 	files, err := os.ReadDir(dir)
 	require.NoError(t, err)

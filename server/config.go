@@ -58,6 +58,10 @@ type Config struct {
 	Documents []*orm.Type
 	// Parts are the optional parts, in any order.
 	Parts []Part
+	// Dev (-dev) turns on development mode: mail goes to the log, pages on localhost may connect, and without an admin
+	// login, local users have all admin permissions. "troupe dev" and package troupetest set it, and so does the
+	// environment variable TROUPE_DEV=1. Elsewhere it is an ErrConfig together with a setting for other machines, such as PlainText.
+	Dev bool
 
 	// HTTP (-http) is the address for players: the login, the gateway and the routes of
 	// Server.Handle. Defaults to DefaultHTTP. An address that is not loopback needs TLSCert or
@@ -82,7 +86,8 @@ type Config struct {
 	PlainText bool
 	// Proxies (-proxies) are the networks of the proxies in front of the listeners for players. Only
 	// they may report a client's address; see ClientAddr. Each must set X-Forwarded-For or send a
-	// header of the PROXY protocol, or else its clients can claim any address. Defaults to none.
+	// header of the PROXY protocol, or else its clients can claim any address. Defaults to none, or to
+	// the proxy of a hosting platform; see WithEnvironment.
 	Proxies []netip.Prefix
 	// Origins (-origins) are the sites of further web pages that may log in and connect, such as
 	// "https://*.itch.zone". The gateway adds them to gate.Config.Origins, which describes the patterns.
@@ -97,7 +102,8 @@ type Config struct {
 	// AdminTLS (-admin-tls) serves AdminHTTP with TLSCert.
 	AdminTLS bool
 	// AdminPublic (-admin-public) also serves /admin/ on HTTP, for a platform that offers only one port.
-	// It needs AdminTokens or Admin.Allow.
+	// It needs AdminTokens or Admin.Allow. Browsers are forwarded to a path with a key, which the scripts of the game's
+	// pages cannot read. With your own Admin.Allow, that key differs in each process.
 	AdminPublic bool
 	// AdminSocket (-admin-socket) is the path of a Unix socket for the CLI. Defaults to none.
 	AdminSocket string
@@ -110,6 +116,7 @@ type Config struct {
 	DataDir string
 	// Database (-db) is the file of the embedded store, or a URL whose scheme belongs to a part,
 	// such as "postgres://game@db/game". Defaults to NAME.db in DataDir. A cluster needs a URL.
+	// In a container, a file must be on a volume, unless Database is its absolute path.
 	Database string
 	// StartEmpty (-start-empty) allows a start on an empty Database although the embedded store in DataDir has
 	// the game's data. The command copy-database moves that data instead. It also allows that start
@@ -134,8 +141,7 @@ type Config struct {
 	Node troupe.Config
 	// DB configures the database. The server adds all document types to DB.Types.
 	DB orm.Config
-	// Admin configures the admin server. On a development server, the server sets Admin.Dev; see
-	// Server.Dev.
+	// Admin configures the admin server. In development mode without Admin.Allow, the server sets Admin.Dev.
 	Admin admin.Config
 	// StopTimeout (-stop-timeout) bounds the draining of clients and the saving of actors in Run.
 	// Defaults to DefaultStopTimeout.
@@ -156,7 +162,12 @@ type Config struct {
 	// Offline makes the server and its parts open no listeners. Package troupetest sets it.
 	Offline bool
 
-	environmentErr error // of WithEnvironment
+	// WithEnvironment sets these.
+	environmentErr      error
+	environmentDatabase string              // the value of DATABASE_URL
+	platform            *forwarded.Platform // nil without PORT
+
+	adminSecret string // the operators' tokens, if the server knows them
 }
 
 // badConfig returns an ErrConfig.
@@ -169,7 +180,7 @@ func (c *Config) complete() error {
 	if c.environmentErr != nil {
 		return c.environmentErr
 	}
-	c.Name = cmp.Or(c.Name, defaultName)
+	c.Name, c.Dev = cmp.Or(c.Name, defaultName), c.Dev || hasDevVariable()
 	c.HTTP = cmp.Or(c.HTTP, DefaultHTTP)
 	c.AdminHTTP = cmp.Or(c.AdminHTTP, defaultAdmin(c.HTTP))
 	c.StopTimeout = cmp.Or(c.StopTimeout, DefaultStopTimeout)
@@ -227,13 +238,6 @@ func defaultAdmin(httpAddr string) string {
 		return "127.0.0.1:" + strconv.Itoa(port+adminOffset)
 	}
 	return "127.0.0.1:0"
-}
-
-// development reports whether nothing in c suggests that other machines reach the server.
-func (c *Config) development() bool {
-	local := func(addr string) bool { return addr == Off || isLoopback(addr) }
-	return local(c.HTTP) && local(c.AdminHTTP) && c.URL == "" && c.TLSCert == "" && !c.PlainText && len(c.Proxies) == 0 &&
-		c.AdminTokens == "" && c.Admin.Allow == nil && (c.Node.Cluster == nil || c.Node.Cluster.Credentials == nil)
 }
 
 func isLoopback(addr string) bool {

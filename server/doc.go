@@ -16,10 +16,10 @@
 //		})
 //	}
 //
-// Without flags, this is a development node on loopback with the embedded store. Flags make the
+// Without flags, this is a standalone node on loopback with the embedded store. Flags make the
 // same binary a cluster member; see [Config.RegisterFlags]. Each optional package provides its own
 // [Part], so a program links only what it names. Tests run the same Config through
-// troupetest.Config.Server. The package reads environment variables only in [WithEnvironment].
+// troupetest.Config.Server. Apart from those of "troupe dev", the package reads environment variables only in [WithEnvironment].
 //
 // Prefer [Main], which owns the process: flags, signals and the exit status. In a program that has its own
 // main loop, [Run] runs a server until its context ends. [New], [Server.Start] and [Server.Stop] are the

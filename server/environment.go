@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/internal/forwarded"
 	"github.com/troupe-go/troupe/internal/typed"
 )
 
@@ -32,6 +33,10 @@ const (
 //	ALLOWED_ORIGINS  Origins, separated by commas
 //	ADMIN_TOKEN      AdminPublic, and an Admin.Allow for one operator with the permission Operate
 //
+// With PORT, the server expects a container behind a proxy. It refuses a database file on the container's own disk.
+// Without Proxies and TLSCert, it takes a client's address from the proxy that connects from a private network;
+// docs/operate/proxies.md names the headers, and the variables by which it recognizes a platform.
+//
 // A variable replaces the value in cfg, and a flag replaces both. Spaces and quotes around a value are
 // removed. An invalid value is an ErrConfig of Main, Run or New. Under "troupe dev", the variables are
 // ignored, because on a developer's machine they may belong to another program.
@@ -42,13 +47,12 @@ func WithEnvironment(cfg Config) Config {
 		value = typed.Unquote(value)
 		switch {
 		case !isSet, value == "" && !v.refusesEmpty:
-		case os.Getenv("TROUPE_DEV") != "":
+		case hasDevVariable():
 			notes.ignored = append(notes.ignored, v.name)
 		default:
 			if err := v.apply(&cfg, value); err != nil {
 				cfg.environmentErr = errors.Join(cfg.environmentErr, badConfig("the environment variable %s %w", v.name, err))
 			}
-			notes.hasPort = notes.hasPort || v.name == "PORT"
 		}
 	}
 	cfg.Parts = append(slices.Clip(cfg.Parts), Part{Name: "environment", Setup: notes.log})
@@ -75,6 +79,7 @@ func applyPort(cfg *Config, value string) error {
 		return fmt.Errorf("is %q; want a number from 1 to 65535", value)
 	}
 	cfg.HTTP, cfg.PlainText = fmt.Sprint(":", port), true
+	cfg.platform = new(forwarded.DetectPlatform(os.Getenv))
 	if cfg.StopTimeout == 0 {
 		cfg.StopTimeout = platformStopTimeout
 	}
@@ -89,7 +94,7 @@ func applyDatabaseURL(cfg *Config, value string) error {
 	if !urlScheme.MatchString(value) {
 		return errors.New("is empty or not a URL; want postgres://USER:PASSWORD@HOST/NAME")
 	}
-	cfg.Database = value
+	cfg.Database, cfg.environmentDatabase = value, value
 	return nil
 }
 
@@ -113,28 +118,20 @@ func applyAdminToken(cfg *Config, value string) error {
 		return fmt.Errorf("is too short; want at least %d random characters, as from: openssl rand -hex 16", minAdminToken)
 	}
 	cfg.Admin.Allow = admin.Token(admin.Holder{User: "operator", Token: value, Most: admin.Operate})
-	cfg.AdminPublic = true
+	cfg.AdminPublic, cfg.adminSecret = true, value
 	return nil
 }
 
 // platformNotes are logged when the server has its logger, and the flags are parsed.
-type platformNotes struct {
-	ignored []string
-	hasPort bool
-}
+type platformNotes struct{ ignored []string }
 
 func (n platformNotes) log(_ context.Context, s *Server) error {
 	log := s.node.Logger()
 	if len(n.ignored) > 0 {
 		log.Info("server: troupe dev ignores the variables of a hosting platform; use flags instead", "variables", n.ignored)
 	}
-	if !n.hasPort {
-		return nil
-	}
-	log.Info("server: PORT is set, expecting a proxy that terminates TLS", "http", s.cfg.HTTP)
-	_, isEmbedded := Shared[embeddedStore](s)
-	if isEmbedded && s.cfg.Database == "" {
-		log.Warn("server: players are saved on the local disk, which a deploy may delete; set DATABASE_URL, or keep -data on a volume", "data", s.cfg.DataDir)
+	if s.cfg.platform != nil {
+		log.Info("server: PORT is set, expecting a proxy that terminates TLS", "http", s.cfg.HTTP)
 	}
 	return nil
 }

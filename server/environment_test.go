@@ -3,21 +3,28 @@
 package server_test
 
 import (
+	"context"
 	"flag"
+	"fmt"
 	"log/slog"
+	"net/http"
+	"net/http/httptest"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/troupe-go/troupe/internal/storetest"
+	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
 
 // setEnvironment leaves only these of the variables that WithEnvironment reads.
 func setEnvironment(t *testing.T, variables map[string]string) {
-	for _, name := range []string{"PORT", "DATABASE_URL", "PUBLIC_URL", "ALLOWED_ORIGINS", "ADMIN_TOKEN", "TROUPE_DEV"} {
+	for _, name := range []string{"PORT", "DATABASE_URL", "PUBLIC_URL", "ALLOWED_ORIGINS", "ADMIN_TOKEN", "TROUPE_DEV", "TROUPE_DEV_DIR", "FLY_APP_NAME"} {
 		value, isSet := variables[name]
 		t.Setenv(name, value)
 		if !isSet {
@@ -68,12 +75,72 @@ func TestEnvironmentIsReadOnlyByChoice(t *testing.T) {
 	require.NotContains(t, setupLog(t, game(t.TempDir())), "PORT")
 }
 
-func TestEnvironmentWarnsOfTheLocalDisk(t *testing.T) {
+func TestContainerNeedsALastingDatabase(t *testing.T) {
+	dir := t.TempDir()
+	t.Chdir(dir)
+	file := filepath.Join(dir, "game.db")
+	open := func(context.Context, string) (orm.Store, error) { return storetest.New(), nil }
+	for _, c := range []struct {
+		databaseURL, args string
+		starts            bool
+	}{
+		{"", "", false},
+		{"", "-data " + dir, false},
+		{"", "-db game.db", false},
+		{"", "-db sqlite://game.db", false},
+		{"sqlite://game.db", "", false},
+		{"sqlite://" + file, "", false},
+		{"postgres://db/game", "-db game.db", false},
+		{"postgres://db/game", "", true},
+		{"", "-db " + file, true},
+		{"", "-db sqlite://" + file, true},
+	} {
+		setEnvironment(t, map[string]string{"PORT": "3000"})
+		if c.databaseURL != "" {
+			t.Setenv("DATABASE_URL", c.databaseURL)
+		}
+		cfg := server.WithEnvironment(game("data", server.StorePart("postgres", open), server.StorePart("sqlite", open)))
+		s, err := server.New(t.Context(), parse(t, cfg, "-http off -admin off "+c.args))
+		if c.starts {
+			require.NoError(t, err, "%+v", c)
+			require.NoError(t, s.Stop(t.Context()))
+			continue
+		}
+		require.ErrorIs(t, err, server.ErrConfig, "%+v", c)
+		require.ErrorContains(t, err, "set DATABASE_URL")
+		require.NoFileExists(t, file)
+	}
+
 	setEnvironment(t, map[string]string{"PORT": "3000"})
-	require.Contains(t, setupLog(t, server.WithEnvironment(game(t.TempDir()))), "local disk")
-	require.NotContains(t, setupLog(t, server.WithEnvironment(server.Config{})), "local disk", "it has no documents")
+	onlyGateway := server.Config{DataDir: t.TempDir(), Documents: []*orm.Type{orm.Document[CounterData]("gate_keys")}}
+	require.Contains(t, setupLog(t, server.WithEnvironment(onlyGateway)), "PORT is set")
 	setEnvironment(t, map[string]string{"PORT": "", "PUBLIC_URL": `""`, "ADMIN_TOKEN": " "})
-	require.NotContains(t, setupLog(t, server.WithEnvironment(game(t.TempDir()))), "local disk")
+	require.NotContains(t, setupLog(t, server.WithEnvironment(game(t.TempDir()))), "PORT is set")
+}
+
+func TestClientAddrOnAPlatform(t *testing.T) {
+	show := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		addr, known := server.ClientAddr(r.Context())
+		fmt.Fprint(w, addr, known)
+	})
+	for _, c := range []struct{ flyApp, args, want string }{
+		{"", "", "203.0.113.7 true"},
+		{"game", "", "203.0.113.8 true"},
+		{"game", "-proxies 10.0.0.1,203.0.113.7", "192.0.2.1 true"},
+		{"", "-no-ip-limits", "203.0.113.7 false"},
+	} {
+		setEnvironment(t, map[string]string{"PORT": "3000", "FLY_APP_NAME": c.flyApp})
+		cfg := game(t.TempDir(), server.Route("/", show))
+		cfg.Offline, cfg.Store = true, storetest.New()
+		s := start(t, parse(t, server.WithEnvironment(cfg), c.args))
+		r, w := httptest.NewRequest(http.MethodPost, "/", nil), httptest.NewRecorder()
+		r.RemoteAddr = "10.0.0.1:5"
+		r.Header.Set("X-Forwarded-For", "192.0.2.1, 203.0.113.7")
+		r.Header.Set("Fly-Client-IP", "203.0.113.8")
+		s.Handler().ServeHTTP(w, r)
+		require.Equal(t, c.want, w.Body.String(), "%+v", c)
+		require.NotEmpty(t, s.Config().Proxies, "the gateway's limits need them")
+	}
 }
 
 func TestBadEnvironment(t *testing.T) {

@@ -45,7 +45,6 @@ func TestClusterFlags(t *testing.T) {
 		require.NoError(t, err, args)
 		got := *s.Config().Node.Cluster
 		require.NotNil(t, got.Credentials)
-		require.False(t, s.Dev())
 		got.Credentials, got.OnFatal, want.Name = nil, nil, "game"
 		want.Linger = 5 * time.Second
 		require.Equal(t, want, got, args)
@@ -86,10 +85,10 @@ func TestAdminPermissions(t *testing.T) {
 	tokens := filepath.Join(t.TempDir(), "tokens")
 	require.NoError(t, os.WriteFile(tokens, []byte("ann read 0123456789abcdef\n"), 0o600))
 	for args, want := range map[string]string{
-		"":                          `"may":["look","read","change","operate"]`,
-		"-url https://game.example": `"may":["look"]`,
-		"-plain-text":               `"may":["look"]`,
-		"-admin-tokens " + tokens:   `"user":"ann","may":["look","read"]`,
+		"":                             `"may":["look"]`,
+		"-dev":                         `"may":["look","read","change","operate"],"why":false`,
+		"-admin-tokens " + tokens:      `"user":"ann","may":["look","read"]`,
+		"-dev -admin-tokens " + tokens: `"user":"ann","may":["look","read"],"why":true`,
 	} {
 		s := start(t, parse(t, game(t.TempDir()), args))
 		_, body := get(t, strings.Replace(s.AdminURL(), "://", "://ann:0123456789abcdef@", 1)+"/admin/desk.json")

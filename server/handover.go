@@ -52,7 +52,9 @@ type handover struct {
 // newProcess describes a standalone server to package identity.
 func (s *Server) newProcess() *identity.Process {
 	c, p := &s.cfg, identity.NewProcess()
-	p.Program = identity.Program{Game: c.Name, Host: hostOf(c.URL), Dev: s.dev, Build: string(identity.ReadBuild())}
+	// A developer's "go run" is not in development mode, but must not take the database of a deployed server either.
+	isLocal := c.publicSetting() == "" && c.URL == "" && c.Admin.Allow == nil
+	p.Program = identity.Program{Game: c.Name, Host: hostOf(c.URL), Dev: c.Dev || isLocal, Build: string(identity.ReadBuild())}
 	p.FormerHost, p.HasPlayers = hostOf(c.FormerURL), s.public.listener != nil
 	if !c.Offline || c.DataDir != defaultDataDir {
 		p.Dir = c.DataDir

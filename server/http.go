@@ -156,7 +156,7 @@ func (s *Server) openSites(ctx context.Context) error {
 		return err
 	}
 	s.public.open(l, s.tls)
-	s.public.clients = &forwarded.Resolver{Proxies: s.cfg.Proxies, Hidden: s.cfg.NoIPLimits, Log: s.cfg.Node.Logger}
+	s.public.clients = s.newResolver()
 	if l, err = s.Listen(ctx, "admin", s.cfg.AdminHTTP); err != nil {
 		return err
 	}
@@ -166,6 +166,17 @@ func (s *Server) openSites(ctx context.Context) error {
 		s.private.open(l, nil)
 	}
 	return nil
+}
+
+// newResolver trusts the proxy of a hosting platform, unless the operator has named proxies, or the server terminates TLS itself.
+func (s *Server) newResolver() *forwarded.Resolver {
+	c := &s.cfg
+	resolver := &forwarded.Resolver{Proxies: c.Proxies, Hidden: c.NoIPLimits, Log: c.Node.Logger}
+	if c.platform != nil && len(c.Proxies) == 0 && c.TLSCert == "" {
+		c.Proxies, resolver.Proxies, resolver.Header = c.platform.Proxies, c.platform.Proxies, c.platform.Header
+		s.Share(*c.platform) // with the gateway, for its own listeners
+	}
+	return resolver
 }
 
 func (t *site) open(l net.Listener, secure *tls.Config) {
@@ -179,9 +190,8 @@ func (t *site) open(l net.Listener, secure *tls.Config) {
 }
 
 func (s *Server) addAdminRoutes() {
-	pages := http.StripPrefix("/admin", s.desk)
-	s.HandleAdmin("/admin/", pages)
-	s.publicAdmin.Handle("/admin/", pages) // without the routes of HandleAdmin, which have no authentication
+	s.HandleAdmin("/admin/", http.StripPrefix("/admin", s.desk))
+	s.publicAdmin.Handle("/admin/", newPublicAdmin(s.desk, s.cfg.adminSecret)) // without the routes of HandleAdmin, which have no authentication
 	s.HandleAdmin("GET /{$}", http.RedirectHandler("admin/", http.StatusFound))
 	s.HandleAdmin("GET /health", s.healthHandler(s.isAlive))
 	s.HandleAdmin("GET /ready", s.healthHandler(isReady))

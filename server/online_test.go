@@ -15,7 +15,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/internal/commands"
 	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/server"
@@ -46,14 +45,14 @@ func askAdmin(s *server.Server, path, body string) string {
 func inDevCluster(t *testing.T, test func(t *testing.T, c *troupetest.Cluster)) {
 	synctest.Test(t, func(t *testing.T) {
 		test(t, troupetest.Start(t, troupetest.Config{Nodes: 4, Voters: 3, Disk: true, Server: func(int) server.Config {
-			return server.Config{Admin: admin.Config{Dev: true}}
+			return server.Config{}
 		}}))
 	})
 }
 
 func TestLoggedErrorLastsUntilAcknowledged(t *testing.T) {
 	cfg := game(t.TempDir())
-	cfg.DB.Logger = slog.New(slog.DiscardHandler)
+	cfg.Dev, cfg.DB.Logger = true, slog.New(slog.DiscardHandler)
 	s := start(t, cfg)
 	restart := func() {
 		s.Abort()
@@ -85,7 +84,7 @@ func TestAcknowledgmentReachesAllNodes(t *testing.T) {
 }
 
 func TestRemediesOfCommands(t *testing.T) {
-	url := start(t, game(t.TempDir())).AdminURL()
+	url := start(t, parse(t, game(t.TempDir()), "-dev")).AdminURL()
 	out := online(t.Context(), url+"/admin", "stub enable evnt")
 	require.Contains(t, out, "unknown kind")
 	require.NotContains(t, out, "-to")

@@ -216,7 +216,7 @@ No other node responds. Make sure that the old cluster is permanently gone, and 
 	if !hasLog {
 		keep = nil
 	}
-	return plan{text, func(ctx context.Context) (string, error) { return s.newGeneration(ctx, r, keep) }}, nil
+	return s.withNewTokenKey(ctx, plan{text, func(ctx context.Context) (string, error) { return s.newGeneration(ctx, r, keep) }})
 }
 
 // generationOf returns the generation of a Raft log as fences have it, or 0 if the log is not one
@@ -303,20 +303,27 @@ func planDevCopy(ctx context.Context, s *Server, _ bool) (plan, error) {
 		return plan{}, err
 	case s.db == nil:
 		return plan{}, errNoDatabase
+	}
+	return s.withNewTokenKey(ctx, s.planDisown(used))
+}
+
+// planDisown removes the owner from a copy, if it has one.
+func (s *Server) planDisown(used usage) plan {
+	switch {
 	case used.generation() == 0 && used.owner.Lease != nil && used.owner.Lease.Program.Host != "":
 		text := fmt.Sprintf(`The database %s belongs to %v.
 This removes that record, so that another server can use the database. The documents are not changed.
 Make sure that this database is a copy.`, s.database, used.owner.Lease.Program)
 		return plan{text, func(ctx context.Context) (string, error) {
 			return "Done. Start a standalone node with this -db.", identity.Disown(ctx, identity.Of(s.db))
-		}}, nil
+		}}
 	case used.generation() == 0:
-		return plan{text: fmt.Sprintf("No document in %s belongs to a cluster. A standalone node can use the database as it is. If you expected such documents, check -db.", s.database)}, nil
+		return plan{text: fmt.Sprintf("No document in %s belongs to a cluster. A standalone node can use the database as it is. If you expected such documents, check -db.", s.database)}
 	}
 	text := fmt.Sprintf(`This removes the fencing tokens from %d documents in the database %s, which belongs to %s.
 A standalone node can then load them. The content of the documents is not changed.
 Make sure that this database is a copy: a cluster that uses it would lose unsaved changes.`, used.Clustered, s.database, used.describeOwner())
 	return plan{text, func(ctx context.Context) (string, error) {
 		return "Done. Start a standalone node with this -db.", s.db.ClearFences(ctx)
-	}}, nil
+	}}
 }

@@ -38,7 +38,7 @@ func (s *Server) loadSecrets() error {
 		if err != nil {
 			return badConfig("-admin-tokens: %w", err)
 		}
-		c.Admin.Allow = admin.Token(holders...)
+		c.Admin.Allow, c.adminSecret = admin.Token(holders...), fmt.Sprint(holders)
 	}
 	if cc := c.Node.Cluster; c.Certs != "" && cc != nil && cc.Credentials != nil {
 		s.keepLoading("certs", cc.Credentials.Reload)

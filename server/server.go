@@ -32,8 +32,7 @@ import (
 // methods, but Stop and Abort only after Start has returned; cancel the context to end a Start.
 type Server struct {
 	cfg   Config
-	parts []Part // in order
-	dev   bool
+	parts []Part      // in order
 	tls   *tls.Config // nil: plain text
 
 	db       *orm.DB
@@ -109,7 +108,9 @@ func (s *Server) assemble(ctx context.Context) (err error) {
 		return err
 	}
 	flagged := s.cfg.Node.Cluster // a part may replace it
-	s.dev = s.cfg.development()
+	if err := s.cfg.checkDev(); err != nil {
+		return err
+	}
 	if err := s.loadSecrets(); err != nil {
 		return err
 	}
@@ -122,6 +123,9 @@ func (s *Server) assemble(ctx context.Context) (err error) {
 	}
 	if s.cfg.AdminPublic && s.cfg.Admin.Allow == nil { // behind a proxy, every player looks like a local user
 		return badConfig("-admin-public needs -admin-tokens, or Config.Admin.Allow")
+	}
+	if err := s.checkDatabaseLasts(); err != nil {
+		return err
 	}
 	if err := s.applyMiddleware(); err != nil {
 		return err
@@ -207,7 +211,9 @@ func (s *Server) newNode() (err error) {
 		troupe.Provide(s.node, s.process)
 	}
 	troupe.Provide(s.node, s)
-	s.cfg.Admin.Dev = s.cfg.Admin.Dev || s.dev
+	if s.cfg.Dev && s.cfg.Admin.Allow == nil {
+		s.cfg.Admin.Dev = true
+	}
 	if s.desk, err = admin.Join(s.node, s.cfg.Admin); err != nil {
 		return err
 	}
@@ -358,9 +364,8 @@ func (s *Server) DB() *orm.DB { return s.db }
 // Admin returns the admin server, or nil during Part.Configure. Mount pages in Part.Setup.
 func (s *Server) Admin() *admin.Desk { return s.desk }
 
-// Dev reports whether this is a development server: its HTTP listeners are on loopback, and it has
-// no certificates, URL, PlainText, Proxies or admin login. Local users then have all admin permissions.
-func (s *Server) Dev() bool { return s.dev }
+// Dev reports whether the server is in development mode; see Config.Dev.
+func (s *Server) Dev() bool { return s.cfg.Dev }
 
 // Of returns the server of a node or of an actor's node, or nil if New did not create that node.
 func Of(from troupe.Caller) *Server {
@@ -400,6 +405,9 @@ func (s *Server) Addresses() []Address {
 }
 
 func (s *Server) announceOwn() {
+	if s.cfg.Dev {
+		s.Announce("Mode", "development")
+	}
 	if s.public.listener != nil {
 		s.Announce("HTTP", s.public.url)
 	}

@@ -58,7 +58,7 @@ func (c *Cluster) makeServer(i int, test troupe.Config) (*troupe.Node, error) {
 		cfg.Kinds = slices.Concat(cfg.Kinds, c.cfg.Kinds(i))
 	}
 	cfg.Offline, cfg.Store, cfg.DataDir = true, shareStore(c.cfg.Store), filepath.Join(c.dataDir, c.Name(i))
-	cfg.DB.CheckNoHistory = true
+	cfg.Dev, cfg.DB.CheckNoHistory = true, true
 	cfg.TLSCert, cfg.TLSKey, cfg.AdminTLS, cfg.AdminTokens = "", "", false, ""
 	cfg.Parts = append(slices.Clone(cfg.Parts), server.Part{Name: "troupetest", Configure: func(_ context.Context, s *server.Server) error {
 		s.Share(c.queue)

@@ -67,8 +67,10 @@ type townNode func(*harness) server.Config
 func newTown(t *testing.T, node townNode) town {
 	t.Helper()
 	w := town{running{harness: newHarness(t)}}
+	cfg := node(w.harness)
+	cfg.Admin.Dev = true
 	var err error
-	w.Server, err = server.New(w.ctx, node(w.harness))
+	w.Server, err = server.New(w.ctx, cfg)
 	w.check(err)
 	return w
 }

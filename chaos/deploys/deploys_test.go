@@ -283,8 +283,8 @@ func (r *run) awaitPlaying() {
 	}))
 }
 
-// setupWarning matches the warnings of every start without a mail server and -proxies.
-var setupWarning = regexp.MustCompile(`WARN ((account|mail): players cannot confirm|server: ignoring a proxy header)`)
+// setupWarning matches the warnings of every start without a mail server.
+var setupWarning = regexp.MustCompile(`WARN (account|mail): players cannot confirm`)
 
 // checkLogs reads the lines that were logged since its last call.
 func (r *run) checkLogs(during string, errorsAllowed bool) {

@@ -68,6 +68,7 @@ func start(t *testing.T, accounts account.Config, change func(*server.Config)) *
 	if change != nil {
 		change(&cfg)
 	}
+	cfg.Dev = cfg.Proxies == nil // a test of production names a proxy
 	var err error
 	g.Server, err = server.New(t.Context(), cfg)
 	require.NoError(t, err)

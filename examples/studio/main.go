@@ -48,7 +48,9 @@ func main() {
 	own := &settings{key: protocol.Key(cmp.Or(os.Getenv("TICKET_KEY"), rand.Text()))}
 	flag.StringVar(&own.oldDB, "old-db", "", "`DSN` of the MySQL database from which players move into documents")
 	flag.IntVar(&own.bots, "bots", 0, "let this `number` of bots play for 10 s, and print their audit")
-	server.Main(assembly(own))
+	cfg := assembly(own)
+	cfg.Dev = true // remove this line from a real game, and run that with troupe dev
+	server.Main(cfg)
 }
 
 // assembly returns the server. Its parts read own after the flags are parsed.

@@ -119,7 +119,7 @@ func (p Program) String() string {
 	case p.Game == "":
 		return "a node without package server"
 	case p.Dev:
-		return fmt.Sprintf("a development server of %q", p.Game)
+		return fmt.Sprintf("a local or development server of %q", p.Game)
 	case p.Host == "":
 		return fmt.Sprintf("a server of %q without -url", p.Game)
 	}

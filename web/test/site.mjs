@@ -12,7 +12,7 @@ import { buffer } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { stopAtExit, timeout } from "./browser.mjs";
 
-/** Game is a server process on loopback. */
+/** Game is a server process on loopback. It is in development mode, unless its flags are those of production. */
 export class Game {
   output = "";
   /** The request bodies that a Site has passed to this server. */
@@ -20,7 +20,8 @@ export class Game {
 
   /** @param {string} program @param {string[]} flags @param {Record<string, string>} [env] */
   constructor(program, flags, env) {
-    this.process = spawn(program, ["-http", "127.0.0.1:0", "-admin", "off", ...flags], { env: { ...process.env, SMTP_ADDR: "", SMTP_USER: "", ...env } });
+    const isDev = !flags.includes("-url") && !flags.includes("-plain-text");
+    this.process = spawn(program, [`-dev=${isDev}`, "-http", "127.0.0.1:0", "-admin", "off", ...flags], { env: { ...process.env, SMTP_ADDR: "", SMTP_USER: "", ...env } });
     stopAtExit(this.process, () => this.process.kill("SIGKILL"));
     this.closed = once(this.process, "close");
     for (const stream of [this.process.stdout, this.process.stderr]) stream.on("data", (chunk) => { this.output += chunk; });

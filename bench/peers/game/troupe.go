@@ -42,7 +42,7 @@ func (troupeServer) migrate(context.Context, site) error { return nil }
 
 func (s troupeServer) command(at site) *exec.Cmd {
 	return serverCommand([]string{profileVariable + "=" + s.profile},
-		s.program, "serve", s.game, "-db", at.database, "-http", at.players(), "-admin", proctest.Addr(at.consolePort()))
+		s.program, "serve", s.game, "-dev", "-db", at.database, "-http", at.players(), "-admin", proctest.Addr(at.consolePort()))
 }
 
 func (troupeServer) queries() (wallets, ledger string) {

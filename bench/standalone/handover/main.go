@@ -118,7 +118,7 @@ type deploy struct {
 
 func (d *deploy) start(ctx context.Context, i *hosting.Instance) error {
 	if *oneAddress {
-		return d.platform.Start(ctx, i, "-proxies", "127.0.0.2") // a named proxy turns the limits on
+		return d.platform.Start(ctx, i, "-no-ip-limits=false", "-proxies", "127.0.0.2") // the players are not that proxy
 	}
 	return d.platform.Start(ctx, i)
 }

@@ -15,6 +15,7 @@ import (
 func main() {
 	cfg := testgame.Server(account.Config{})
 	cfg.Parts = append(cfg.Parts, console.Part(console.Config{}), server.Part{Name: "demo", Start: serveBoth})
+	cfg.Dev = true
 	server.Main(cfg)
 }
 

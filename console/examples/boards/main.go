@@ -26,6 +26,7 @@ func (*Player) Play(context.Context) error { return nil }
 
 func main() {
 	server.Main(server.Config{
+		Dev:   true,
 		Kinds: []troupe.Kind{troupe.Virtual[Player]("player")},
 		Parts: []server.Part{
 			console.Part(console.Config{}),

@@ -21,6 +21,7 @@ import (
 func main() {
 	server.Main(server.Config{
 		Name:      "market",
+		Dev:       true,
 		Kinds:     []troupe.Kind{troupe.Virtual[Player]("player"), troupe.Virtual[Auction]("auction")},
 		Documents: []*orm.Type{orm.Document[PlayerData]("player"), orm.Document[AuctionData]("auction")},
 		Parts:     []server.Part{console.Part(console.Config{}), history.Part(history.Config{}), {Name: "story", Start: play}},

@@ -41,7 +41,7 @@ func run() error {
 	var starting sync.WaitGroup
 	for i, p := range peers {
 		nodes[i], err = server.New(ctx, server.Config{
-			HTTP: server.Off, AdminHTTP: "127.0.0.1:0", DataDir: filepath.Join(dir, p.Name), Peers: peers,
+			Dev: true, HTTP: server.Off, AdminHTTP: "127.0.0.1:0", DataDir: filepath.Join(dir, p.Name), Peers: peers,
 			Node: troupe.Config{Name: p.Name}, Parts: []server.Part{console.Part(console.Config{})},
 		})
 		if err != nil {

@@ -73,8 +73,8 @@ func (s *Server) assembly(i *Instance, index int) (server.Config, error) {
 	cfg.DB.CommitInterval = commitInterval
 	cfg.HTTP, cfg.AdminHTTP = server.Off, server.Off
 	cfg.Node = troupe.Config{Name: i.Name, Logger: s.log, FullAt: s.cfg.FullAt, Cluster: s.clusterConfig(index, i.plug)}
-	// Dev gives local users every permission. Use Allow instead if other machines can reach the game.
-	cfg.Admin = admin.Config{Label: "example", Dev: true}
+	// Dev gives local users every permission. Use Admin.Allow instead if other machines can reach the game.
+	cfg.Dev, cfg.Admin = true, admin.Config{Label: "example"}
 	cfg.Parts = slices.Concat(cfg.Parts, fixes, s.consoleParts(index), []server.Part{
 		// SyncLater is set because all replicas share this machine's disk, where their syncs would delay the
 		// Raft log. Written data survives a crash of the process without a sync.

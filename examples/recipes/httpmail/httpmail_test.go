@@ -82,7 +82,7 @@ func TestSend(t *testing.T) {
 }
 
 func TestDevelopmentServerOnlyLogs(t *testing.T) {
-	g, err := newGame(t, server.Config{}, testKey, "g@game.example")
+	g, err := newGame(t, server.Config{Dev: true}, testKey, "g@game.example")
 	require.NoError(t, err)
 	require.NoError(t, g.send(t, "a@mail.test"))
 	require.Contains(t, g.log.String(), link)

@@ -76,12 +76,16 @@ func (p *Platform) Start(ctx context.Context, i *Instance, flags ...string) erro
 		i.Disk = i.Name
 	}
 	// The default admin port may be in use, because the instances share one machine.
-	cmd := exec.Command(p.program, "-data", filepath.Join(p.group.Dir, i.Disk), "-admin", "127.0.0.1:0")
-	cmd.Args = append(cmd.Args, flags...)
+	// All players have one address.
+	disk := filepath.Join(p.group.Dir, i.Disk)
+	cmd := exec.Command(p.program, "-data", disk, "-admin", "127.0.0.1:0", "-no-ip-limits")
 	cmd.Env = []string{fmt.Sprint("PORT=", i.Port), "PUBLIC_URL=" + p.URL()}
 	if p.database != "" {
 		cmd.Env = append(cmd.Env, "DATABASE_URL="+p.database)
+	} else {
+		cmd.Args = append(cmd.Args, "-db", filepath.Join(p.group.Dir, i.Disk+".db"))
 	}
+	cmd.Args = append(cmd.Args, flags...)
 	_, err := p.group.Start(cmd, i.Name)
 	if err != nil {
 		return err

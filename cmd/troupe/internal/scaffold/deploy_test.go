@@ -23,10 +23,7 @@ import (
 	"github.com/troupe-go/troupe/internal/testlevel"
 )
 
-const (
-	adminToken  = "0123456789abcdef"
-	diskWarning = "players are saved on the local disk"
-)
+const adminToken = "0123456789abcdef"
 
 // TestDeployment starts the game as its Dockerfile and the manual's systemd unit do, and stops it as
 // they do. Only directories and ports are replaced.
@@ -49,19 +46,24 @@ func TestDeployment(t *testing.T) {
 		require.FileExists(t, filepath.Join(s.data, "admin.sock"))
 		require.NotContains(t, s.stop(), "PORT is set")
 	})
-	t.Run("container with a volume", func(t *testing.T) {
+	onLastingDisk := slices.Concat(container, []string{"-db", "/data/mygame.db"}) // a test cannot mount a volume
+	t.Run("container without a database", func(t *testing.T) {
 		s := newTestServer(t)
-		s.start(container, s.portVariable)
+		printed, err := s.command(container, s.portVariable).CombinedOutput()
+		require.Error(t, err)
+		require.Contains(t, string(printed), "set DATABASE_URL")
+	})
+	t.Run("container with a lasting disk", func(t *testing.T) {
+		s := newTestServer(t)
+		s.start(onLastingDisk, s.portVariable)
 		require.FileExists(t, filepath.Join(s.data, "admin.sock"))
 		require.FileExists(t, filepath.Join(s.data, "mygame.db"))
 		require.Equal(t, http.StatusNotFound, s.status("/admin/api/cluster", ""))
-		logged := s.stop()
-		require.Contains(t, logged, diskWarning)
-		require.Contains(t, logged, "timeout=8s")
+		require.Contains(t, s.stop(), "timeout=8s")
 	})
 	t.Run("console behind the token", func(t *testing.T) {
 		s := newTestServer(t)
-		s.start(container, s.portVariable, "ADMIN_TOKEN="+adminToken+"\n", "PUBLIC_URL=game.example")
+		s.start(onLastingDisk, s.portVariable, "ADMIN_TOKEN="+adminToken+"\n", "PUBLIC_URL=game.example")
 		require.Equal(t, http.StatusUnauthorized, s.status("/admin/api/cluster", ""))
 		require.Equal(t, http.StatusUnauthorized, s.status("/admin/api/cluster", adminToken+"0"))
 		require.Equal(t, http.StatusOK, s.status("/admin/api/cluster", adminToken))
@@ -72,9 +74,7 @@ func TestDeployment(t *testing.T) {
 		flags := []string{"-http", s.addr, "-db", "/data/other.db", "-stop-timeout", "20s"}
 		s.start(slices.Concat(container, flags), newTestServer(t).portVariable, "DATABASE_URL=unknown://db/game")
 		require.FileExists(t, filepath.Join(s.data, "other.db"))
-		logged := s.stop()
-		require.NotContains(t, logged, diskWarning)
-		require.Contains(t, logged, "timeout=20s")
+		require.Contains(t, s.stop(), "timeout=20s")
 	})
 	t.Run("bad mail settings", func(t *testing.T) {
 		s := newTestServer(t)
@@ -116,16 +116,21 @@ func newTestServer(t *testing.T) *testServer {
 	return &testServer{t: t, group: group, data: group.Dir, addr: proctest.Addr(port), portVariable: fmt.Sprint("PORT=", port)}
 }
 
-// start runs a command with only these variables, and waits until the players' port reports readiness.
-func (s *testServer) start(command []string, variables ...string) {
-	s.t.Helper()
+// command returns a command with only these variables, and with the directories of s.
+func (s *testServer) command(command []string, variables ...string) *exec.Cmd {
 	directories := strings.NewReplacer("/data", s.data, "/var/lib/mygame", s.data, "/run/mygame", s.data)
 	cmd := exec.Command(command[0], "-admin", "127.0.0.1:0")
 	for _, arg := range command[1:] {
 		cmd.Args = append(cmd.Args, directories.Replace(arg))
 	}
 	cmd.Env = append([]string{}, variables...)
-	_, err := s.group.Start(cmd, "game")
+	return cmd
+}
+
+// start runs a command, and waits until the players' port reports readiness.
+func (s *testServer) start(command []string, variables ...string) {
+	s.t.Helper()
+	_, err := s.group.Start(s.command(command, variables...), "game")
 	require.NoError(s.t, err)
 	require.NoError(s.t, s.group.AwaitReady(s.t.Context(), "game", time.Minute, s.addr))
 }

@@ -39,7 +39,7 @@ func (p player) Ref() troupe.Ref { return troupe.ID("player", int64(p)) }
 
 func main() {
 	dir := flag.String("workbooks", ".", "write the sample workbooks into this `directory`")
-	server.Main(server.Config{Name: "demo", Kinds: []troupe.Kind{troupe.Virtual[Player]("player")}, Parts: []server.Part{
+	server.Main(server.Config{Name: "demo", Dev: true, Kinds: []troupe.Kind{troupe.Virtual[Player]("player")}, Parts: []server.Part{
 		table.Part[Tables](content.Files, table.Workbooks(xlsx.Convert)),
 		{Name: "demo", Needs: []string{"tables"}, Setup: func(_ context.Context, s *server.Server) error {
 			tables, _ := server.Shared[*table.Set[Tables]](s)
