@@ -68,6 +68,9 @@ func Check(ctx context.Context, store Store, cfg Config, progress func(typ strin
 	if _, err := db.addTypes(cfg.Types); err != nil {
 		return nil, err
 	}
+	if err := db.checkSchema(ctx); err != nil {
+		return nil, err
+	}
 	var reports []CheckReport
 	for _, typ := range cfg.Types {
 		report, err := checkType(ctx, db, typ, progress)

@@ -23,6 +23,10 @@ type Config struct {
 	// FormerNodes maps renamed nodes to their former names. The node name is part of the keys of
 	// local actors and pool members.
 	FormerNodes map[string]string
+	// Retired names stored documents that this build leaves behind on purpose, such as "kind guild" or
+	// "type trophies". A node does not start if that looks like a rename, and its error gives the entry.
+	// Keep the entry as long as the documents exist.
+	Retired []string
 
 	// FlushEvery limits how much a crash can lose: a change reaches the database at most this long
 	// after the turn that made it, if the database keeps up. Defaults to 1 s.

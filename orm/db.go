@@ -35,8 +35,8 @@ import (
 //
 // From Open to Close, a DB runs one flusher goroutine, Config.Writers committer goroutines, one
 // goroutine that retries isolated failing groups, Config.Writers+1 writers of transactions and, if the
-// store implements FenceLater, one that writes fences. Other goroutines occasionally check for
-// renamed kinds, and remove the rows of actors that were never stored.
+// store implements FenceLater, one that writes fences. Other goroutines occasionally
+// remove the rows of actors that were never stored.
 type DB struct {
 	baselines sync.Pool // of *baseline
 	identityHolder
@@ -92,7 +92,8 @@ type DB struct {
 	owner *identityStore
 	quiet quietOutboxes
 
-	renames renames
+	// allowsDrafts is set by private.AllowDrafts.
+	allowsDrafts bool
 	// hasUnknown holds each *Type whose unknown members have been logged.
 	hasUnknown syncmap.Map
 	// sharingChecks maps each *Type that was saved to its *sharingCheck.
@@ -118,6 +119,7 @@ func Open(ctx context.Context, store Store, cfg Config) (*DB, error) {
 		return nil, err
 	}
 	db := newDB(store, cfg)
+	db.allowsDrafts = private.AllowsDrafts(ctx)
 	if db.overrides.needsLoadFence(store) {
 		db.cfg.FenceFirst = true
 	}

@@ -32,7 +32,8 @@ var (
 	// ErrUpgrade means that an upgrade function is missing or has failed.
 	ErrUpgrade = errors.New("orm: document upgrade failed")
 	// ErrSchema means that a table or column is missing, or that the kind of a column does not
-	// match its field. The error text includes the remedy.
+	// match its field. Node.Start returns it for a build that would serve zeros in place of
+	// stored values. The error text includes the remedy.
 	ErrSchema = errors.New("orm: database schema does not fit")
 	// ErrRefused means that the database has permanently rejected this write; see Store. Other
 	// writes are not affected.

@@ -3,15 +3,10 @@
 package orm_test
 
 import (
-	"context"
 	"errors"
-	"log/slog"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
@@ -35,81 +30,6 @@ func (l *lockedLog) String() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.text.String()
-}
-
-// TestRenamedKind: the actors of a kind that got another name find their documents under
-// the one it had, and the log says so to those who have not declared it. Nobody is refused:
-// others keep several kinds in one document type, which looks the same.
-func TestRenamedKind(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		store := ormtest.NewMemory()
-		type program struct {
-			log *lockedLog
-			buy func(kind string, id, gold, want int64)
-		}
-		run := func(cfg orm.Config, kinds ...string) program {
-			p := program{log: new(lockedLog)}
-			cfg.Types, cfg.Logger = []*orm.Type{playerType, itemsType}, slog.New(slog.NewTextHandler(p.log, nil))
-			db := openDB(t, store, cfg)
-			node, err := troupe.New(troupe.Config{Logger: quiet()})
-			if err != nil {
-				t.Fatal(err)
-			}
-			troupe.Provide(node, db)
-			for _, kind := range kinds {
-				if err := node.Register(troupe.Virtual[keeper](kind)); err != nil {
-					t.Fatal(err)
-				}
-			}
-			if err := node.Start(t.Context()); err != nil {
-				t.Fatal(err)
-			}
-			t.Cleanup(node.Abort)
-			p.buy = func(kind string, id, gold, want int64) {
-				t.Helper()
-				var sum int64
-				if err := node.Call(t.Context(), troupe.ID(kind, id), "Buy", &sum, 1, -gold); err != nil || sum != want {
-					t.Errorf("%s/%d: got %d gold, %v, want %d", kind, id, sum, err, want)
-				}
-				time.Sleep(2 * time.Second) // a look follows another one after a pause
-				synctest.Wait()
-			}
-			return p
-		}
-		warned := func(p program, text string, times int) {
-			t.Helper()
-			if got := strings.Count(p.log.String(), text); got != times {
-				t.Errorf("got %d times %s, want %d:\n%s", got, text, times, p.log)
-			}
-		}
-		old := run(orm.Config{}, "player")
-		old.buy("player", 42, 1000, 1000)
-		old.buy("player", 43, 1000, 1000)
-		warned(old, "FormerKinds", 0)
-
-		silent := run(orm.Config{}, "hero")
-		silent.buy("hero", 7, 1, 1) // a new one
-		warned(silent, "FormerKinds", 0)
-		silent.buy("hero", 42, 1, 1)
-		silent.buy("hero", 43, 1, 1)
-		warned(silent, `FormerKinds to {\"hero\": \"player\"}`, 1)
-
-		renamed := run(orm.Config{FormerKinds: map[string]string{"hero": "player"}}, "hero", "player")
-		renamed.buy("hero", 42, 1, 1001)
-		renamed.buy("hero", 44, 1, 1)
-		warned(renamed, "FormerKinds", 0)
-
-		// Another program, or one that has given up the kind player.
-		other := run(orm.Config{}, "npc")
-		other.buy("npc", 1, 5, 5)
-		warned(other, "FormerKinds", 0)
-		fresh := run(orm.Config{FormerKinds: map[string]string{"npc": "npc"}}, "npc")
-		fresh.buy("npc", 42, 5, 5)
-		warned(fresh, "FormerKinds", 0)
-		all := run(orm.Config{}, "npc", "player", "hero", "pet")
-		all.buy("pet", 42, 5, 5)
-		warned(all, "FormerKinds", 0)
-	})
 }
 
 // TestFormerKindTaken: two kinds never have the same documents.
@@ -199,41 +119,4 @@ func TestKindWithSeparatorsKeepsItsDocumentsUnderANewName(t *testing.T) {
 			require.Equal(t, want, got)
 		}
 	}
-}
-
-// queryCounter counts the queries of a store.
-type queryCounter struct {
-	*ormtest.Memory
-	queries atomic.Int64
-}
-
-func (c *queryCounter) PassesThroughTo() orm.Store { return c.Memory }
-
-func (c *queryCounter) Find(ctx context.Context, table *orm.Table, q orm.Query) ([]orm.Row, error) {
-	c.queries.Add(1)
-	return c.Memory.Find(ctx, table, q)
-}
-
-func TestShortLivedTypesAreNotCheckedForRenamedKinds(t *testing.T) {
-	queriesOfNewActor := func(options ...orm.TypeOption) (count int64) {
-		synctest.Test(t, func(t *testing.T) {
-			store := &queryCounter{Memory: ormtest.NewMemory()}
-			types := []*orm.Type{orm.Document[player]("player", options...), orm.Document[items]("items", options...)}
-			db := openDB(t, store, orm.Config{Types: types, Logger: quiet()})
-			node, err := troupe.New(troupe.Config{Logger: quiet()})
-			require.NoError(t, err)
-			troupe.Provide(node, db)
-			require.NoError(t, node.Register(troupe.Virtual[keeper]("player")))
-			require.NoError(t, node.Start(t.Context()))
-			t.Cleanup(node.Abort)
-			synctest.Wait()
-			before := store.queries.Load()
-			require.NoError(t, node.Call(t.Context(), troupe.ID("player", 1), "Buy", nil, 1, 0))
-			synctest.Wait()
-			count = store.queries.Load() - before
-		})
-		return count
-	}
-	require.Positive(t, queriesOfNewActor())
-	require.Zero(t, queriesOfNewActor(orm.ShortLived()))
 }

@@ -11,6 +11,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"log/slog"
 	"maps"
 	"os"
 	"slices"
@@ -20,6 +21,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/commands"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/readonly"
 	"github.com/troupe-go/troupe/internal/terminal"
 	"github.com/troupe-go/troupe/internal/undelivered"
@@ -51,22 +53,23 @@ func (s *Server) checkDocuments(ctx context.Context, out io.Writer, rollback boo
 	if terminal.Is(os.Stderr) {
 		progress.to = os.Stderr
 	}
-	messages, err := s.newMessageCheck(cfg.FormerKinds)
+	kinds, err := s.describeKinds()
 	if err != nil {
 		return err
 	}
+	messages, schema := s.newMessageCheck(kinds, cfg.FormerKinds), &private.SchemaCheck{Kinds: kinds}
 	queueErr := messages.readQueue(ctx, store)
-	reports, err := orm.Check(undelivered.With(ctx, messages.tally), store, cfg, progress.update)
+	reports, err := orm.Check(private.WithSchemaCheck(undelivered.With(ctx, messages.tally), schema), store, cfg, progress.update)
 	err = cmp.Or(err, queueErr)
 	progress.clear()
 	if errors.Is(err, orm.ErrType) {
 		return err
 	}
-	if err == nil && !slices.ContainsFunc(reports, func(r orm.CheckReport) bool { return !r.NoTable && s.isGameType(r.Type) }) {
+	hasTables := slices.ContainsFunc(reports, func(r orm.CheckReport) bool { return !r.NoTable && s.isGameType(r.Type) })
+	if err == nil && !hasTables && len(schema.Losses) == 0 {
 		return fmt.Errorf("the database %s has none of this game's tables; check -db, and the names in orm.Document", name)
 	}
 	var documents, problems, preserved int64
-	var warnings []string
 	for _, r := range reports {
 		printCheckReport(out, r, rollback)
 		documents += r.Documents
@@ -77,16 +80,12 @@ func (s *Server) checkDocuments(ctx context.Context, out io.Writer, rollback boo
 				problems++
 			}
 		}
-		warnings = append(warnings, s.checkWarnings(r)...)
 	}
-	problems += messages.print(out)
+	problems += messages.print(out) + printLosses(out, schema.Losses)
 	if problems > 0 && !rollback {
 		problems += preserved
 	}
 	fmt.Fprintln(out)
-	for _, warning := range warnings {
-		fmt.Fprintln(out, "Warning:", warning)
-	}
 	switch {
 	case errors.Is(err, orm.ErrRefused):
 		return fmt.Errorf("the role needs SELECT on all tables of the database %s: %w", name, err)
@@ -130,32 +129,32 @@ func printCheckReport(out io.Writer, r orm.CheckReport, rollback bool) {
 	}
 }
 
-// checkWarnings returns the signs that one of the game's document types or kinds was renamed. They are
-// not failures: a type may be new, and a key may come from LoadKey or from another program.
-func (s *Server) checkWarnings(r orm.CheckReport) (warnings []string) {
-	if !s.isGameType(r.Type) {
-		return nil
+// printLosses returns the number of losses.
+func printLosses(out io.Writer, losses []string) int64 {
+	if len(losses) > 0 {
+		fmt.Fprintln(out, "this build would not start, because it would serve zeros in place of stored values:")
 	}
-	if r.NoTable {
-		return []string{fmt.Sprintf("%s has no table yet. If the type is not new, restore its name in orm.Document.", r.Type)}
+	for _, loss := range losses {
+		fmt.Fprintln(out, "  -", printable(loss))
 	}
-	kinds := s.declaredKinds()
-	for _, kind := range slices.Sorted(maps.Keys(r.Kinds)) {
-		if !slices.ContainsFunc(kinds, func(k troupe.Kind) bool { return k.Name() == kind }) {
-			warnings = append(warnings, fmt.Sprintf("%s has %s of the kind %q, which this build does not have. If you renamed the kind, set orm.Config.FormerKinds.",
-				r.Type, counted(r.Kinds[kind], "document"), kind))
-		}
-	}
-	return warnings
+	return int64(len(losses))
 }
 
-// declaredKinds returns the kinds of the game and of its parts, without those that a Setup registers.
-func (s *Server) declaredKinds() []troupe.Kind {
+// describeKinds returns the kinds of the game and of its parts, without those that a Setup registers. It uses a node that never starts.
+func (s *Server) describeKinds() ([]troupe.KindInfo, error) {
+	node, err := troupe.New(troupe.Config{Logger: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		return nil, err
+	}
+	s.push("node", node.Stop)
 	kinds := slices.Clone(s.cfg.Kinds)
 	for _, p := range s.parts {
 		kinds = append(kinds, p.Kinds...)
 	}
-	return kinds
+	if err := node.Register(kinds...); err != nil {
+		return nil, err
+	}
+	return node.Kinds(), nil
 }
 
 // isGameType reports whether a document type is the game's own, and not that of a part. If the game

@@ -8,7 +8,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"log/slog"
 	"strings"
 
 	"github.com/troupe-go/troupe"
@@ -28,18 +27,9 @@ type messageCheck struct {
 	queueFound bool
 }
 
-// newMessageCheck learns the handlers from a node that never starts.
-func (s *Server) newMessageCheck(formerKinds map[string]string) (*messageCheck, error) {
-	node, err := troupe.New(troupe.Config{Logger: slog.New(slog.DiscardHandler)})
-	if err != nil {
-		return nil, err
-	}
-	s.push("node", node.Stop)
-	if err := node.Register(s.declaredKinds()...); err != nil {
-		return nil, err
-	}
+func (s *Server) newMessageCheck(kinds []troupe.KindInfo, formerKinds map[string]string) *messageCheck {
 	queue, _ := Shared[queueReader](s)
-	return &messageCheck{tally: undelivered.NewTally(node.Kinds(), formerKinds), queue: queue}, nil
+	return &messageCheck{tally: undelivered.NewTally(kinds, formerKinds), queue: queue}
 }
 
 func (c *messageCheck) readQueue(ctx context.Context, store orm.Store) (err error) {

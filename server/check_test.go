@@ -33,9 +33,10 @@ func TestCheckDocuments(t *testing.T) {
 	require.NoError(t, running.Close())
 	requireTyped(t, dir, "check-documents -db copy.db", 1, "none of this game's tables")
 
-	put(map[string]string{"counter/1": `{"N":1}`, "tally/1": `{"N":1}`})
+	put(map[string]string{"tally/1": `{"N":1}`})
+	requireTyped(t, dir, "check-documents -db copy.db", 1, `add {"counter": "tally"} to orm.Config.FormerKinds`)
+	put(map[string]string{"counter/1": `{"N":1}`})
 	requireTyped(t, dir, "check-documents -db copy.db", 0, "Checked 2 documents")
-	requireTyped(t, dir, "check-documents -db copy.db", 0, `1 document of the kind "tally"`)
 
 	put(map[string]string{"counter/@\x1b[2J": `{"N":1,"Copper":5}`})
 	before, err := os.ReadFile(file)

@@ -18,6 +18,7 @@ import (
 	bolterrors "go.etcd.io/bbolt/errors"
 
 	"github.com/troupe-go/troupe/internal/identity"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/readonly"
 	"github.com/troupe-go/troupe/internal/storefile"
 	"github.com/troupe-go/troupe/orm"
@@ -217,6 +218,9 @@ func (s *Server) openDB(ctx context.Context) error {
 	opening := ctx
 	if !s.cfg.Offline {
 		opening = identity.WithPrecheck(ctx, func(db identity.Database) error { return s.checkOwner(ctx, db) })
+	}
+	if os.Getenv("TROUPE_DEV") == "1" { // under troupe dev, the generator has just checked the released names
+		opening = private.AllowDrafts(opening)
 	}
 	if s.db, err = orm.Open(opening, store, cfg); err != nil {
 		return errors.Join(databaseError(name, err), store.Close())

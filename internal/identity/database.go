@@ -19,6 +19,9 @@ const (
 	Key   = "troupe:cluster"
 )
 
+// SchemaKey is the row of the Table with the record of package schema. It sorts after Key, because older versions read the first row.
+const SchemaKey = "troupe:schema"
+
 // ErrNoTable reports that the database has no Table.
 var ErrNoTable = errors.New("the database has no table " + Table)
 

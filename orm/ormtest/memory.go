@@ -21,8 +21,8 @@ type Memory struct {
 	// Before, After and OnLoad inject faults. Set them before first use. Before is called before a
 	// Save is applied; if it returns an error, Save returns that error and applies nothing. After
 	// is called after a Save is applied; its error simulates a connection that breaks after the
-	// commit. OnLoad is called before a load. They are not called for the row in which a starting
-	// node records its cluster.
+	// commit. OnLoad is called before a load. They are not called for the rows in which a starting
+	// node records its cluster and its schema.
 	Before func(ctx context.Context, groups []orm.Group) error
 	After  func(ctx context.Context, groups []orm.Group) error
 	OnLoad func(ctx context.Context, key string) error
@@ -141,7 +141,7 @@ func (m lateMemory) Capabilities() orm.Capabilities {
 
 // Read implements orm.FenceLater.
 func (m lateMemory) Read(ctx context.Context, t *orm.Table, key string) (orm.Row, error) {
-	if m.OnLoad != nil {
+	if m.OnLoad != nil && key != identity.SchemaKey {
 		if err := m.OnLoad(ctx, key); err != nil {
 			return orm.Row{}, err
 		}
@@ -207,8 +207,8 @@ func (m *Memory) SwapToken(ctx context.Context, t *orm.Table, key string, was, n
 
 // Save implements orm.Store.
 func (m *Memory) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
-	isOwner := len(groups) == 1 && len(groups[0]) == 1 && groups[0][0].Key == identity.Key
-	if m.Before != nil && !isOwner {
+	isOfStart := len(groups) == 1 && len(groups[0]) == 1 && (groups[0][0].Key == identity.Key || groups[0][0].Key == identity.SchemaKey)
+	if m.Before != nil && !isOfStart {
 		if err := m.Before(ctx, groups); err != nil {
 			return nil, err
 		}
@@ -220,7 +220,7 @@ func (m *Memory) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, e
 			return nil, err
 		}
 	}
-	if m.After != nil && !isOwner {
+	if m.After != nil && !isOfStart {
 		if err := m.After(ctx, groups); err != nil {
 			return nil, err
 		}

@@ -80,6 +80,7 @@ func Run(t *testing.T, open Open, skip ...string) {
 		{"SwapRace", testSwapRace},
 		{"Transactions", testTransactions},
 		{"AtomicHandlers", testAtomicHandlers},
+		{"SchemaRecord", testSchemaRecord},
 		{"Batch", testBatch},
 		{"Refused", testRefused},
 		{"Bytes", testBytes},

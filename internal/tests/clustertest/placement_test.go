@@ -3,10 +3,7 @@
 package clustertest
 
 import (
-	"fmt"
-	"log/slog"
 	"slices"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -95,42 +92,6 @@ func TestClusterPlacementPanics(t *testing.T) {
 			homes[at] = true
 		}
 		require.Len(t, homes, 3)
-	})
-}
-
-// TestShardsAreNoted: also by the nodes that have to ask another one to write it.
-func TestShardsAreNoted(t *testing.T) {
-	log := new(logText)
-	cfg := troupetest.Config{
-		Kinds: func(i int) []troupe.Kind {
-			return []troupe.Kind{troupe.Stub[Notes](fmt.Sprint("guild", i), troupe.Shards(4))}
-		},
-		Logger: slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelDebug})),
-	}
-	InCluster(t, cfg, func(*testing.T, *troupetest.Cluster, *World) { time.Sleep(time.Second) })
-	all := strings.Join(log.take(), "\n")
-	require.NotEmpty(t, all)
-	require.NotContains(t, all, "failed to record the shard count")
-}
-
-// TestShardsChanged: a cluster that starts with another number of shards than before says so,
-// once.
-func TestShardsChanged(t *testing.T) {
-	shards := 4
-	kinds := func(int) []troupe.Kind {
-		return []troupe.Kind{troupe.Stub[Notes]("guild", troupe.Shards(shards)), troupe.Stub[Notes]("chat", troupe.Shards(2))}
-	}
-	log := new(logText)
-	cfg := troupetest.Config{Nodes: 1, Disk: true, Kinds: kinds, Logger: slog.New(slog.NewTextHandler(log, nil))}
-	InCluster(t, cfg, func(t *testing.T, c *troupetest.Cluster, _ *World) {
-		for _, step := range []struct{ shards, warnings int }{{4, 0}, {8, 1}, {8, 0}} {
-			time.Sleep(time.Second)
-			c.Stop(0)
-			shards = step.shards
-			c.Restart(0)
-			time.Sleep(time.Second)
-			require.Equal(t, step.warnings, strings.Count(strings.Join(log.take(), "\n"), "kind=guild before=4 now=8"))
-		}
 	})
 }
 
