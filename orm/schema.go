@@ -153,7 +153,7 @@ func (c *schemaCheck) record(ctx context.Context, review schemaReview) error {
 		return nil
 	}
 	for _, loss := range review.losses {
-		c.db.log.Info("orm: stored values are left behind; outside of troupe dev, the server would not start", "cause", loss)
+		c.db.log.Info("orm: stored values are left behind; a deploy to a database with such values would be refused", "cause", loss)
 	}
 	pauses := backoff.Backoff{Min: 20 * time.Millisecond, Max: time.Second}
 	for attempt := 1; ; attempt++ {
