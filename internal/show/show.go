@@ -171,15 +171,23 @@ func (w *writer) known(v reflect.Value) bool {
 		w.text(x.String())
 		return true
 	case encoding.TextMarshaler:
-		if t := reflect.TypeOf(x); HasSecrets(t) || userjson.OmitsFields(t) {
-			return false
-		}
-		if b, err := x.MarshalText(); err == nil {
-			w.text(string(b))
-			return true
-		}
+		return w.ownText(reflect.TypeOf(x), x.MarshalText)
+	case encoding.TextAppender:
+		return w.ownText(reflect.TypeOf(x), func() ([]byte, error) { return x.AppendText(nil) })
 	}
 	return false
+}
+
+// ownText writes the text of a value of type t, unless that could reveal a secret or omit a field.
+func (w *writer) ownText(t reflect.Type, marshal func() ([]byte, error)) bool {
+	if HasSecrets(t) || userjson.OmitsFields(t) {
+		return false
+	}
+	text, err := marshal()
+	if err == nil {
+		w.text(string(text))
+	}
+	return err == nil
 }
 
 // HasSecrets reports whether values of a type have secret fields, at any depth.

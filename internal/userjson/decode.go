@@ -9,8 +9,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/troupe-go/troupe/internal/promoted"
 )
 
 // A decoder fills addressable values. Like encoding/json, it keeps the parts that fit, and returns the first error.
@@ -53,8 +56,14 @@ func (d decoder) value(data []byte, v reflect.Value) error {
 		return json.Unmarshal(data, v.Addr().Interface())
 	case d.depth > maxDepth:
 		return fmt.Errorf("%v is nested more than %d levels deep", v.Type(), maxDepth)
+	case l.custom != nil:
+		return d.custom(data, v, l)
 	case l.read != nil:
-		return d.wrapper(data, v, l)
+		err := d.wrapper(data, v, l)
+		if err != nil && d.plainWrapper(data, v, l) {
+			return nil
+		}
+		return err
 	case string(bytes.TrimSpace(data)) == "null":
 		return nil
 	case l.message != nil:
@@ -125,7 +134,11 @@ func (d decoder) object(data []byte, v reflect.Value, members []member) error {
 		}
 	}
 	flat := reflect.New(reflect.StructOf(fields))
-	err := json.Unmarshal(data, flat.Interface())
+	data, err := withCurrentNames(data, members)
+	if err != nil {
+		return err
+	}
+	err = json.Unmarshal(data, flat.Interface())
 	for i, m := range members {
 		switch value := flat.Elem().Field(i); {
 		case m.isInline:
@@ -145,6 +158,10 @@ func (d decoder) wrapper(data []byte, v reflect.Value, l *layout) error {
 	embedded := w.embedded.in(v, false)
 	if !isObject(data) || len(w.own) == 0 {
 		return d.value(data, embedded)
+	}
+	data, err := withCurrentNames(data, w.own)
+	if err != nil {
+		return err
 	}
 	var members map[string]json.RawMessage
 	if err := json.Unmarshal(data, &members); err != nil {
@@ -168,12 +185,36 @@ func (d decoder) wrapper(data []byte, v reflect.Value, l *layout) error {
 		return d.value(data, embedded)
 	}
 	data, _ = json.Marshal(own) // the values are valid JSON
-	err := d.object(data, v, w.own)
+	err = d.object(data, v, w.own)
 	if len(members) == 0 {
 		return err
 	}
 	data, _ = json.Marshal(members)
 	return cmp.Or(err, d.value(data, embedded))
+}
+
+// plainWrapper reads a wrapper that was stored as a plain struct, and reports whether it could. Go 1.26 did that with
+// an embedded json.Number, and earlier releases did not know UnmarshalJSONFrom.
+func (d decoder) plainWrapper(data []byte, v reflect.Value, l *layout) bool {
+	if d.isStrict || !isObject(data) || unmarshalers.of(v.Type()) != "UnmarshalJSONFrom" {
+		return false
+	}
+	// If the embedded type has an object as its form, it has refused the content.
+	embedded, err := json.Marshal(reflect.New(promoted.Pointee(l.read.embedded.typ)).Interface())
+	if err != nil || isObject(embedded) {
+		return false
+	}
+	var members rawObject
+	if json.Unmarshal(data, &members) != nil {
+		return false
+	}
+	hasEmbedded := func(m member) bool { return m.index[0] == l.read.embedded.index[0] && members[m.name] != nil }
+	plain := reflect.New(v.Type()).Elem()
+	if !slices.ContainsFunc(l.members, hasEmbedded) || d.object(data, plain, l.members) != nil {
+		return false
+	}
+	v.Set(plain)
+	return true
 }
 
 // nestedValue returns the member that may be the whole embedded value.

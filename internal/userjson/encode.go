@@ -3,7 +3,6 @@
 package userjson
 
 import (
-	"encoding"
 	"encoding/json"
 	"fmt"
 	"reflect"
@@ -104,7 +103,7 @@ func (e encoder) list(v reflect.Value) (_ []byte, err error) {
 
 func (e encoder) entries(v reflect.Value) ([]byte, error) {
 	keyType := v.Type().Key()
-	isKeyWrapper := layoutOf(keyType).written != nil && keyType.Implements(reflect.TypeFor[encoding.TextMarshaler]())
+	isKeyWrapper := hasText(keyType) && (layoutOf(keyType).written != nil || layoutOf(keyType).custom != nil)
 	if isKeyWrapper {
 		keyType = reflect.TypeFor[string]()
 	}
@@ -125,8 +124,8 @@ func (e encoder) entries(v reflect.Value) ([]byte, error) {
 // key returns a wrapper as a string.
 func (e encoder) key(v reflect.Value) (reflect.Value, error) {
 	data, err := e.value(copyOf(v))
-	if err == nil && !isObject(data) {
-		data, err = v.Interface().(encoding.TextMarshaler).MarshalText()
+	if err == nil && (!isObject(data) || layoutOf(v.Type()).custom != nil) {
+		data, err = textOf(v)
 	}
 	return reflect.ValueOf(string(data)), err
 }
@@ -138,6 +137,9 @@ func (e encoder) structure(v reflect.Value) ([]byte, error) {
 	}
 	if l.losesFields {
 		e.noteNonstandard()
+	}
+	if l.custom != nil {
+		return e.custom(v, l)
 	}
 	hasMethod := e.isAddressable || slices.ContainsFunc(marshalers, v.Type().Implements)
 	if l.written != nil && hasMethod {

@@ -5,7 +5,6 @@
 package userjson
 
 import (
-	"encoding"
 	"encoding/hex"
 	"reflect"
 	"slices"
@@ -174,8 +173,8 @@ func stepOf(key reflect.Value) string {
 	var text []byte
 	if layoutOf(key.Type()).written != nil {
 		text, _ = encoder{}.value(copyOf(key)) // encoding the map reports these errors
-	} else if m, ok := key.Interface().(encoding.TextMarshaler); ok && !key.IsZero() {
-		text, _ = m.MarshalText()
+	} else if !key.IsZero() && hasText(reflect.TypeOf(key.Interface())) {
+		text, _ = textOf(key)
 	}
 	return "x" + hex.EncodeToString(text)
 }

@@ -4,8 +4,6 @@ package userjson
 
 import (
 	"cmp"
-	"encoding"
-	"encoding/json"
 	"reflect"
 	"slices"
 	"strconv"
@@ -16,28 +14,12 @@ import (
 	"github.com/troupe-go/troupe/internal/syncmap"
 )
 
-// methods lists interfaces of one method, in the order in which encoding/json prefers them.
-type methods []reflect.Type
-
-var (
-	marshalers   = methods{reflect.TypeFor[json.Marshaler](), reflect.TypeFor[encoding.TextMarshaler]()}
-	unmarshalers = methods{reflect.TypeFor[json.Unmarshaler](), reflect.TypeFor[encoding.TextUnmarshaler]()}
-)
-
-// of returns the name of the preferred method that *t has, or "".
-func (all methods) of(t reflect.Type) string {
-	i := slices.IndexFunc(all, reflect.PointerTo(t).Implements)
-	if i < 0 {
-		return ""
-	}
-	return all[i].Method(0).Name
-}
-
 // A layout describes the JSON of a type. It is immutable.
 type layout struct {
 	members       []member       // of a struct
 	message       *protomsg.Type // nil for other types, and for a message with JSON methods
 	written, read *wrapper       // nil unless that method is promoted, and omits fields or has a pointer to allocate
+	custom        *custom        // nil for most types
 	// losesFields is true if encoding/json loses a field of this struct. reachesWrapper also covers the types in it.
 	losesFields, reachesWrapper    bool
 	reachesInterface, reachesFloat bool
@@ -52,6 +34,7 @@ type wrapper struct {
 // A member is a field of a struct, or of a struct that it embeds.
 type member struct {
 	name, options string
+	formerName    string // under which Go 1.26 wrote the member, or ""
 	index         []int
 	typ           reflect.Type
 	// isOpaque is true for an embedded struct that only its methods can encode, such as time.Time.
@@ -75,10 +58,14 @@ func layoutOf(t reflect.Type) *layout {
 
 // search sets reachesWrapper, reachesInterface and reachesFloat for the types at and below t.
 func (l *layout) search(t reflect.Type, seen map[reflect.Type]bool) {
-	if seen[t] || declaresMethod(t) {
+	if seen[t] {
 		return
 	}
 	seen[t] = true
+	if declaresMethod(t) {
+		l.reachesWrapper = l.reachesWrapper || customOf(t) != nil
+		return
+	}
 	switch t.Kind() {
 	case reflect.Interface:
 		l.reachesInterface = true
@@ -98,17 +85,15 @@ func (l *layout) search(t reflect.Type, seen map[reflect.Type]bool) {
 	}
 }
 
-// declaresMethod reports whether t has its own method for either direction, which then defines the format.
-func declaresMethod(t reflect.Type) bool {
-	return slices.ContainsFunc([]string{marshalers.of(t), unmarshalers.of(t)}, func(method string) bool {
-		_, isPromoted := promoted.From(t, method)
-		return method != "" && !isPromoted
-	})
-}
-
 func shallowLayout(t reflect.Type) *layout {
 	l := new(layout)
-	if t.Kind() != reflect.Struct || declaresMethod(t) {
+	if t.Kind() != reflect.Struct {
+		return l
+	}
+	if declaresMethod(t) {
+		if c := customOf(t); c != nil {
+			return &layout{custom: c, members: membersOf(t, -1), losesFields: true}
+		}
 		return l
 	}
 	if protomsg.Is(t) {
@@ -119,16 +104,17 @@ func shallowLayout(t reflect.Type) *layout {
 	if isWrapper || marshalers.of(t)+unmarshalers.of(t) == "" {
 		l.members = membersOf(t, -1)
 	}
-	l.losesFields = isWrapper || slices.ContainsFunc(l.members, func(m member) bool { return m.isOpaque })
+	l.losesFields = isWrapper || slices.ContainsFunc(l.members, func(m member) bool { return m.isOpaque || m.formerName != "" })
 	return l
 }
 
 func wrapperOf(t reflect.Type, direction methods) *wrapper {
-	f, isPromoted := promoted.From(t, direction.of(t))
-	if !isPromoted {
+	method := direction.of(t)
+	f, ok := promoted.From(t, method)
+	if !ok {
 		return nil
 	}
-	name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+	name, _ := tagOf(f)
 	if f.Tag.Get("json") == "-" { // encoding/json calls a promoted method despite this tag
 		name = ""
 	}
@@ -137,10 +123,15 @@ func wrapperOf(t reflect.Type, direction methods) *wrapper {
 		return m.typ.Kind() == reflect.Func || m.typ.Kind() == reflect.Chan
 	})
 	needsAllocation := f.Type.Kind() == reflect.Pointer // encoding/json would call the method on nil
-	if len(w.own) == 0 && !needsAllocation && wrapperOf(f.Type, direction) == nil {
+	mayHavePlainForm := method == "UnmarshalJSONFrom"   // see decoder.plainWrapper
+	if len(w.own) == 0 && !needsAllocation && !mayHavePlainForm && !embeddedLosesFields(f.Type, direction) {
 		return nil
 	}
 	return w
+}
+
+func embeddedLosesFields(t reflect.Type, direction methods) bool {
+	return wrapperOf(t, direction) != nil || declaresMethod(t) && customOf(t) != nil
 }
 
 // membersOf lists the members of a struct, without its field of the index except. An outer name hides an inner one.
@@ -149,8 +140,11 @@ func membersOf(t reflect.Type, except int) (all []member) {
 	for i := 0; i < len(structs); i++ { // the loop appends the embedded structs
 		for f := range promoted.Pointee(structs[i].typ).Fields() {
 			tag, inner := f.Tag.Get("json"), promoted.Pointee(f.Type)
-			name, options, _ := strings.Cut(tag, ",")
+			name, options := tagOf(f)
 			m := member{name: cmp.Or(name, f.Name), options: options, index: slices.Concat(structs[i].index, f.Index), typ: f.Type}
+			if m.name != f.Name && !wasValidName(tag) {
+				m.formerName = f.Name
+			}
 			embedsStruct := f.Anonymous && inner.Kind() == reflect.Struct
 			m.isOpaque = embedsStruct && name == "" && isOpaque(inner)
 			switch {

@@ -134,6 +134,13 @@ func opaqueJSON(t types.Type) string {
 	if methods.Lookup(nil, "MarshalJSON") != nil || methods.Lookup(nil, "MarshalText") != nil {
 		return "(custom)"
 	}
+	// A struct that inherits a newer method keeps its own members. json.Number has one, but is recorded as a string.
+	for _, name := range []string{"MarshalJSONTo", "AppendText"} {
+		m := methods.Lookup(nil, name)
+		if m != nil && len(m.Index()) == 1 && m.Obj().Pkg().Path() != "encoding/json" {
+			return "(custom)"
+		}
+	}
 	return ""
 }
 
