@@ -3,11 +3,10 @@
 package admin
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
+	"reflect"
 	"regexp"
 	"strconv"
 	"strings"
@@ -16,12 +15,17 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/typed"
+	"github.com/troupe-go/troupe/internal/userfile"
 )
 
 // ReadJSON reads the body of a request, one JSON object of at most limit bytes, into v. A larger
 // body is refused with troupe.ErrTooLarge. Unknown or repeated members and text after the object
 // are refused with troupe.ErrBadArguments, so that a typo cannot turn into another action.
 func ReadJSON(r *http.Request, limit int64, v any) error {
+	target := reflect.ValueOf(v)
+	if target.Kind() != reflect.Pointer || target.IsNil() {
+		return fmt.Errorf("admin: ReadJSON needs a pointer to the result, got %T", v)
+	}
 	tooLarge := fmt.Errorf("%w: the limit for this request is %d bytes", troupe.ErrTooLarge, limit)
 	if r.ContentLength > limit {
 		return tooLarge
@@ -31,30 +35,15 @@ func ReadJSON(r *http.Request, limit int64, v any) error {
 		return tooLarge
 	}
 	if err == nil {
-		err = decodeObject(bytes.TrimPrefix(data, []byte("\ufeff")), v)
+		data, err = userfile.Decode(data, nil)
+	}
+	if err == nil {
+		err = typed.JSON(target.Elem(), data)
 	}
 	if err != nil {
 		return fmt.Errorf("%w: %w", troupe.ErrBadArguments, err)
 	}
 	return nil
-}
-
-func decodeObject(data []byte, v any) error {
-	members, err := typed.Members(data)
-	if err != nil {
-		return err
-	}
-	seen := make(map[string]bool)
-	for _, m := range members {
-		name := strings.ToLower(m.Name)
-		if seen[name] {
-			return fmt.Errorf("member %.64q is given twice", m.Name)
-		}
-		seen[name] = true
-	}
-	d := json.NewDecoder(bytes.NewReader(data))
-	d.DisallowUnknownFields()
-	return d.Decode(v)
 }
 
 // almostID matches keys that were probably meant as an integer: 007, #42, 42.0, "42,", 1,000, 4 2,

@@ -53,7 +53,8 @@ func TestReadJSON(t *testing.T) {
 	require.NoError(t, read("\ufeff{\"why\":\"x\"}\r\n"))
 	require.Equal(t, "x", v.Why)
 	for body, cause := range map[string]string{
-		`{"wy":""}`: `unknown field "wy"`, `{"why":"","Why":""}`: "twice", `{} {}`: "invalid JSON", `{"why":`: "incomplete",
+		`{"wy":""}`: `unknown member "wy"`, `{"why":"","Why":""}`: "twice", `{} {}`: "invalid JSON", `{"why":`: "incomplete", ``: "incomplete",
+		`[]`: "a JSON object", "{\"why\":\"\xe9\"}": "line 1 is not UTF-8",
 		`{"why":"` + strings.Repeat("x", 40) + `"}`: "limit for this request is 40 bytes",
 	} {
 		require.ErrorContains(t, read(body), cause)

@@ -115,7 +115,7 @@ func TestFilesAsPeopleSaveThem(t *testing.T) {
 		wide = append(wide, byte(u), byte(u>>8))
 	}
 	_, err := Parse(wide)
-	require.ErrorContains(t, err, "save it as UTF-8")
+	require.NoError(t, err)
 	_, err = Parse(append(clean[:len(clean)-4:len(clean)-4], 0xe9))
 	require.ErrorContains(t, err, "not UTF-8")
 }

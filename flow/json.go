@@ -9,7 +9,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"unicode/utf8"
+
+	"github.com/troupe-go/troupe/internal/userfile"
 )
 
 // value is a JSON value with its line, keys in their order, and numbers as written.
@@ -25,7 +26,7 @@ type value struct {
 const maxDepth = 64
 
 // readJSON parses text. It accepts a byte order mark and Windows line endings, and gives specific
-// errors for common problems such as UTF-16 and unresolved merge conflicts.
+// errors for common problems such as unresolved merge conflicts.
 func readJSON(text []byte) (*value, error) {
 	if len(text) > MaxBytes {
 		return nil, fmt.Errorf("the chart has %d bytes, but the limit is %d", len(text), MaxBytes)
@@ -33,12 +34,9 @@ func readJSON(text []byte) (*value, error) {
 	if len(text) == 0 {
 		return nil, errors.New("the file is empty, too large or unreadable")
 	}
-	if bytes.HasPrefix(text, []byte{0xff, 0xfe}) || bytes.HasPrefix(text, []byte{0xfe, 0xff}) {
-		return nil, errors.New("the file is UTF-16: save it as UTF-8")
-	}
-	text = bytes.TrimPrefix(text, []byte("\ufeff"))
-	if !utf8.Valid(text) {
-		return nil, errors.New("the file is not UTF-8: save it as UTF-8")
+	text, err := userfile.Decode(text, nil)
+	if err != nil {
+		return nil, err
 	}
 	for n, line := range bytes.Split(text, []byte("\n")) {
 		if bytes.HasPrefix(line, []byte("<<<<<<<")) || bytes.HasPrefix(line, []byte(">>>>>>>")) {

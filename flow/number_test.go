@@ -104,12 +104,15 @@ func TestWeightZero(t *testing.T) {
 }
 
 func TestDurationsAreExact(t *testing.T) {
-	for text, want := range map[string]time.Duration{"4.35s": 4350 * time.Millisecond, "1 500 ms": 1500 * time.Millisecond, "20000d1ms": 20000*24*time.Hour + time.Millisecond} {
+	for text, want := range map[string]time.Duration{
+		"4.35s": 4350 * time.Millisecond, "1 500 ms": 1500 * time.Millisecond, "20000d1ms": 20000*24*time.Hour + time.Millisecond,
+		"0": 0, "30M 1D": 1470 * time.Minute, ".5d1d": 36 * time.Hour, "0.001d": 86400 * time.Millisecond, "1.S": time.Second,
+	} {
 		got, err := parseDuration(text)
 		require.NoError(t, err)
 		require.Equal(t, want, got)
 	}
-	for _, text := range []string{"1 30m", "0s...4s", "1.2.3s"} {
+	for _, text := range []string{"1 30m", "0s...4s", "1.2.3s", "1.2.3d", "-1s", "5", "30000d", "999999d"} {
 		_, _, err := parseSpan(text)
 		require.Error(t, err, text)
 	}

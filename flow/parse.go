@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/troupe-go/troupe/internal/typed"
 )
 
 // MaxBytes is the maximum size of a chart file.
@@ -304,39 +306,20 @@ func unknown(v *value, key, where string, known []string) error {
 // nearest returns the element of words that is most similar to word, or "" if all differ in more
 // than about 1/3 of the letters.
 func nearest(word string, words []string) string {
-	best, least := "", (len(word)+2)/3+1
+	letters := []rune(strings.ToLower(word))
+	best, least := "", (len(letters)+2)/3+1
 	const longest = 200 // a longer word is not a typo, and the cost is quadratic
 	if len(word) > longest {
 		return ""
 	}
 	for _, w := range words {
-		if max(len(w)-len(word), len(word)-len(w)) > least {
+		other := []rune(strings.ToLower(w))
+		if max(len(other)-len(letters), len(letters)-len(other)) > least {
 			continue
 		}
-		if d := distance(strings.ToLower(word), strings.ToLower(w)); d < least || d == 0 {
+		if d := typed.Distance(letters, other); d < least || d == 0 {
 			best, least = w, d
 		}
 	}
 	return best
-}
-
-// distance returns the Levenshtein distance of a and b.
-func distance(a, b string) int {
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := range len(a) {
-		diagonal := row[0]
-		row[0] = i + 1
-		for j := range len(b) {
-			change := diagonal
-			if a[i] != b[j] {
-				change++
-			}
-			diagonal = row[j+1]
-			row[j+1] = min(change, row[j]+1, diagonal+1)
-		}
-	}
-	return row[len(b)]
 }

@@ -52,7 +52,7 @@ func (l listReader) read(data []byte) ([]troupe.Ref, error) {
 	if len(data) == 0 {
 		return nil, invalid("the list has no actors")
 	}
-	text, _, problem := tablefile.Decode(data)
+	text, problem := tablefile.Decode(data)
 	if problem != nil {
 		return nil, invalid("the list cannot be read: %s", problem.Text)
 	}

@@ -36,7 +36,7 @@ func TestListForms(t *testing.T) {
 		"gold\tid\n1,5\t42\n2\tBIG",
 		"Affected by the outage\nExported on Monday,\n\nid,note\n42,x\nBIG",
 		"Players\nid;gold\n42;1\nBIG;2",
-		"\xc3\xfb\xd7\xd6,\xcd\xe6\xbc\xd2ID\n\xd5\xc5\xc8\xfd,42\n\xc0\xee\xcb\xc4,BIG", // GBK
+		"名字,玩家ID\n张三,42\n李四,BIG",
 		"id\n42\nid\nBIG",
 		"42,,\nBIG,,",
 		"```text\n42\nBIG\n```\n",
@@ -58,6 +58,7 @@ func TestListRefusals(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		"":                          "has no actors",
+		"42\n\xc0\xe5\xb0\xcb":      `line 2 is not UTF-8; save the file as "CSV UTF-8"`,
 		"id\n":                      "has no actors",
 		"4x2\n43":                   "line 1 of the list: \"4x2\" is not an id",
 		"Spieler\n43":               "line 1",

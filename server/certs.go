@@ -20,6 +20,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/atomicfile"
 	"github.com/troupe-go/troupe/internal/commands"
+	"github.com/troupe-go/troupe/internal/userfile"
 	"github.com/troupe-go/troupe/transport"
 	"github.com/troupe-go/troupe/transport/certs"
 )
@@ -105,7 +106,7 @@ func issueCerts(j *certsJob) error {
 
 func renewCerts(j *certsJob) error {
 	return j.issue(func(name string) (certRequest, error) {
-		text, err := os.ReadFile(filepath.Join(j.dir, name+".pem"))
+		text, err := userfile.ReadText(filepath.Join(j.dir, name+".pem"), maxPEMFile)
 		if err != nil {
 			return certRequest{}, fmt.Errorf(`%w; check -certs, or use "certs issue"`, err)
 		}
@@ -162,12 +163,11 @@ func (j *certsJob) issue(describe func(name string) (certRequest, error)) error 
 }
 
 func (j *certsJob) loadCA() (ca *certs.CA, root *x509.Certificate, err error) {
-	cert, err := os.ReadFile(filepath.Join(j.caDir, "ca.pem"))
-	key, keyErr := os.ReadFile(filepath.Join(j.caDir, "ca.key"))
+	cert, err := userfile.ReadText(filepath.Join(j.caDir, "ca.pem"), maxPEMFile)
+	key, keyErr := userfile.ReadText(filepath.Join(j.caDir, "ca.key"), maxPEMFile)
 	if err = cmp.Or(err, keyErr); err != nil {
 		return nil, nil, badConfig(`%w; name the CA's directory with -ca, or create it with "certs ca"`, err)
 	}
-	cert, key = bytes.TrimPrefix(cert, []byte(byteOrderMark)), bytes.TrimPrefix(key, []byte(byteOrderMark))
 	if ca, err = certs.LoadCA(j.cluster, cert, key); err == nil {
 		root, err = parseCert(cert)
 	}
@@ -177,18 +177,18 @@ func (j *certsJob) loadCA() (ca *certs.CA, root *x509.Certificate, err error) {
 	return ca, root, err
 }
 
-const byteOrderMark = "\ufeff"
+const maxPEMFile = 1 << 20
 
 // trust writes ca.pem next to the certificates, unless it is there. The file may list several CAs.
 func (j *certsJob) trust(root *x509.Certificate) error {
 	file := filepath.Join(j.dir, "ca.pem")
-	text, err := os.ReadFile(file)
+	text, err := userfile.ReadText(file, maxPEMFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return atomicfile.WriteMode(file, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: root.Raw}), 0o644)
 	} else if err != nil {
 		return err
 	}
-	for block, rest := pem.Decode(bytes.TrimPrefix(text, []byte(byteOrderMark))); block != nil; block, rest = pem.Decode(rest) {
+	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
 		if bytes.Equal(block.Bytes, root.Raw) {
 			return nil
 		}
@@ -197,7 +197,7 @@ func (j *certsJob) trust(root *x509.Certificate) error {
 }
 
 func parseCert(text []byte) (*x509.Certificate, error) {
-	block, _ := pem.Decode(bytes.TrimPrefix(text, []byte(byteOrderMark)))
+	block, _ := pem.Decode(text)
 	if block == nil {
 		return nil, errors.New("not a PEM certificate")
 	}

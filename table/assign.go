@@ -224,7 +224,7 @@ func (l *loader) resembles(t *tableType, data []byte) bool {
 	if len(data) > decodeLimit {
 		data = bytes.ToValidUTF8(data[:head], nil)
 	}
-	text, _, _ := tablefile.Decode(data) // a damaged file has no columns
+	text, _ := tablefile.Decode(data) // a damaged file has no columns
 	text = text[:min(len(text), head)]
 	expected := len(slices.DeleteFunc(slices.Clone(t.row.fields), func(f *field) bool { return f.optional }))
 	expected = min(max(expected, 4), len(t.row.fields)) // ID and Name alone say little
@@ -240,7 +240,7 @@ func (s *schema) isOtherSheet(data []byte) bool {
 	if tablefile.SourceOf(data) == nil {
 		return false
 	}
-	text, _, _ := tablefile.Decode(data) // a damaged file has no key column
+	text, _ := tablefile.Decode(data) // a damaged file has no key column
 	r := tablefile.NewReader(text, ',')
 	for i := 0; i < headerWithin && r.Next(); i++ {
 		for _, cell := range r.Cells {

@@ -42,8 +42,6 @@ func TestFilesAsPeopleSaveThem(t *testing.T) {
 		"byte order mark":      "\ufeff" + clean,
 		"UTF-16":               inUTF16("\ufeff"+clean, binary.LittleEndian),
 		"UTF-16 big-endian":    inUTF16("\ufeff"+clean, binary.BigEndian),
-		"UTF-16 without mark":  inUTF16(clean, binary.LittleEndian),
-		"GBK":                  with("铁剑", "\xcc\xfa\xbd\xa3"),
 		"CRLF":                 with("\n", "\r\n"),
 		"CR":                   with("\n", "\r"),
 		"blank rows":           with("\n", "\n \n,,,\n\u3000\n"),
@@ -161,15 +159,6 @@ func TestValues(t *testing.T) {
 		{text(",", "'=1+1"), "==1+1."},
 		{text(",", "'tis"), "='tis."},
 		{text(",", "#DIV/0!"), "has the error #DIV/0!"},
-		{text(",", "Gr\xf6\xdfe \xc9p\xe9e \x805"), "=Größe Épée €5."},
-		{text(",", "\xc9p\xe9e"), "=Épée."}, // also valid GBK
-		{text(",", "T\xd0\xf4 \xc4\xe3\xba\xc3\xa3\xa1"), "=T恤 你好！."},
-		{text(",", "A\xc7\xc3O"), "encoding of the file is ambiguous"},                                                  // AÇÃO, or GBK
-		{text(",", "\xcc\xe5\xf7\xe8 \xf9\xe8\xf2\xfb"), "encoding of the file is ambiguous"},                           // Windows-1251
-		{text(",", "\x93\x53\x82\xcc\x8c\x95"), "encoding of the file is ambiguous"},                                    // Shift JIS
-		{text(",", "\xa3\xf3d\x9f"), "encoding of the file is ambiguous"},                                               // Windows-1250
-		{text(",", "\xb0\xcb\xb9\xe6\xc6\xd0\xb9\xb0\xbe\xe0\xb9\xdd\xc1\xf6\xbb\xa7\xb4\xc1\xb4\xeb"), "is ambiguous"}, // EUC-KR
-		{text(",", "铁剑和盾牌", "caf\xe9"), "line 3 is not UTF-8, unlike the rest"},
 	} {
 		if !strings.Contains(c[0], c[1]) {
 			t.Errorf("case %d: got %q, want %q", i, c[0], c[1])

@@ -179,10 +179,11 @@ func TestStoredVersionWithADoubtStaysInUse(t *testing.T) {
 
 func TestVersionsOfEarlierReleasesStayInUse(t *testing.T) {
 	type row struct {
-		ID          int       `table:"key"`
-		Item, Count []int     `table:"optional"`
-		Tags        []string  `table:"optional"`
-		Pair        [2]string `table:"optional,sep=,"`
+		ID          int             `table:"key"`
+		Item, Count []int           `table:"optional"`
+		Tags        []string        `table:"optional"`
+		Pair        [2]string       `table:"optional,sep=,"`
+		Waits       []time.Duration `table:"optional"`
 	}
 	type tables struct {
 		T table.Of[int, row] `table:"ignore=*,continued"`
@@ -195,6 +196,7 @@ func TestVersionsOfEarlierReleasesStayInUse(t *testing.T) {
 		"ID,Count1,Cont2\n1,5,6":                 {ID: 1, Count: []int{5}},
 		"ID,Item,Count\n1,7,3\n,8,4\n,15,7":      {ID: 1, Item: []int{7, 8, 15}, Count: []int{3, 4, 7}},
 		"ID,Item,Count\n1,7|9,3\n,8,4":           {ID: 1, Item: []int{7, 9, 8}, Count: []int{3, 4}},
+		"ID,Waits\n1,\"1h\n30m\"":                {ID: 1, Waits: []time.Duration{90 * time.Minute}},
 		"ID,Tags\n1,[a|b]":                       {ID: 1, Tags: []string{"[a", "b]"}},
 	} {
 		synctest.Test(t, func(t *testing.T) {

@@ -70,4 +70,7 @@
 //
 // The struct of all tables may have the method Location() *time.Location, which is called on a zero
 // value. Without it, every time must have a UTC offset.
+//
+// CSV files are UTF-8, or UTF-16 with a byte order mark. For another encoding, the struct of all tables has the
+// method Encoding() encoding.Encoding, which returns a value of golang.org/x/text such as simplifiedchinese.GBK.
 package table

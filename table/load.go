@@ -2,9 +2,8 @@
 
 // An unknown column is an error, because ignoring it would turn a misspelled optional column into
 // zeros. A heuristic, such as that for a row of types, refuses only new files: it must not invalidate
-// a stored version or stop a released program. GBK is decoded in the root module, so that the troupe
-// command accepts no file that Load refuses. Check and UnmarshalText are Go code, so that command asks
-// a server, or builds a program around the schema.
+// a stored version or stop a released program. Check, Encoding and UnmarshalText are Go code, so the
+// troupe command asks a server, or builds a program around the schema.
 
 package table
 
@@ -69,6 +68,10 @@ func openFS[T any](fsys fs.FS) (*version[T], error) {
 		return nil, err
 	}
 	files, err := readFiles(fsys)
+	if err != nil {
+		return nil, err
+	}
+	files, err = s.convertText(files)
 	if err != nil {
 		return nil, err
 	}

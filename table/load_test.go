@@ -173,7 +173,6 @@ func TestProblems(t *testing.T) {
 		i + `D2 (Rarity): "epic" is not a valid Rarity: want common or rare`:  item("rare", "epic"),
 		i + `E4: "x" is in a column without a name`:                           item("common", "common,x"),
 		i + "B2: the quote that opens this cell is never closed":              item("Sword", `"Sword`),
-		i + "B2 (Name): the text has a NUL":                                   item("Sword", "Sword\x00"),
 		i + "A1 (ID): this row of data is above the column names":             item("ID,", "1,Axe,3\nID,"),
 		i + `A5 (ID): "Total" is not a number`:                                item("common\n", "common\nTotal,,139\n"),
 		i + "A5 (ID): the key is empty":                                       item("common\n", "common\n,Axe,3\n"),

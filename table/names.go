@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"github.com/troupe-go/troupe/internal/tablefile"
+	"github.com/troupe-go/troupe/internal/typed"
 	"github.com/troupe-go/troupe/table/report"
 )
 
@@ -229,21 +230,7 @@ func closest(wrong string, names []string) (near string, distance int) {
 	a, best := []rune(fold(wrong[:min(len(wrong), maxNameBytes)])), maxNameBytes
 	for _, name := range names {
 		b := []rune(fold(name))
-		row := make([]int, len(b)+1)
-		for j := range row {
-			row[j] = j
-		}
-		for i := range a {
-			diagonal := row[0]
-			row[0]++
-			for j := range b {
-				if a[i] != b[j] {
-					diagonal++
-				}
-				diagonal, row[j+1] = row[j+1], min(diagonal, row[j]+1, row[j+1]+1)
-			}
-		}
-		if d := row[len(b)]; d < best && 2*d <= max(len(a), len(b)) {
+		if d := typed.Distance(a, b); d < best && 2*d <= max(len(a), len(b)) {
 			near, best = name, d
 		}
 	}

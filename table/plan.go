@@ -75,6 +75,10 @@ func (s *Set[T]) plan(ctx context.Context, files map[string][]byte, complete boo
 			return nil, err
 		}
 	}
+	files, err = s.builtIn.schema.convertText(files)
+	if err != nil {
+		return nil, err
+	}
 	var base map[string][]byte
 	if !complete {
 		if base, err = s.baseFiles(ctx, cmp.Or(p.status.Trying, p.status.Active)); err != nil {
@@ -121,9 +125,9 @@ func (s *Set[T]) baseFiles(ctx context.Context, id string) (map[string][]byte, e
 	var files map[string][]byte
 	v, invalid := s.rollout.Version(ctx, id)
 	if invalid == nil {
-		files = maps.Clone(v.Files)
+		files = migrated(v.Files)
 	} else if fetched, err := s.rollout.Files(ctx, id); err == nil {
-		files = fetched
+		files = migrated(fetched)
 	} else {
 		return nil, fmt.Errorf("table: %w", err)
 	}
@@ -140,9 +144,10 @@ func (s *Set[T]) baseFiles(ctx context.Context, id string) (map[string][]byte, e
 			files[name] = data
 		}
 	}
-	if invalid != nil { // a valid version must keep its ID
-		maps.DeleteFunc(files, func(name string, data []byte) bool { return tableOf(name, data) == nil })
-	}
+	maps.DeleteFunc(files, func(name string, data []byte) bool {
+		mayChangeID := invalid != nil || isUndecodable(name, data) // any other version must keep its ID
+		return mayChangeID && tableOf(name, data) == nil
+	})
 	return files, nil
 }
 

@@ -12,6 +12,8 @@ import (
 	"time"
 	"unicode/utf8"
 
+	textencoding "golang.org/x/text/encoding"
+
 	"github.com/troupe-go/troupe/internal/promoted"
 	"github.com/troupe-go/troupe/internal/tablefile"
 	"github.com/troupe-go/troupe/table/report"
@@ -23,7 +25,8 @@ var ErrSchema = errors.New("table: invalid schema")
 // schema describes the struct that has a game's tables.
 type schema struct {
 	tables   []*tableType
-	location *time.Location // nil: times need an offset
+	location *time.Location        // nil: times need an offset
+	encoding textencoding.Encoding // of files without a byte order mark; nil: UTF-8
 	defaults layout
 	skip     patterns // sheets and files
 	// lostHooks names the hooks that embedding hides. Releases accepted such types, so these are only notes.
@@ -134,6 +137,9 @@ func schemaOf[T any]() (*schema, error) {
 	s.noteLostHook(t, "Location")
 	if l, ok := any(new(T)).(interface{ Location() *time.Location }); ok {
 		s.location = l.Location()
+	}
+	if e, ok := any(new(T)).(interface{ Encoding() textencoding.Encoding }); ok {
+		s.encoding = e.Encoding()
 	}
 	for f := range t.Fields() {
 		if err := s.setDefaults(f); err != nil {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -129,12 +130,13 @@ func (s *Set[T]) prepare(ctx context.Context, node *troupe.Node, files map[strin
 	}
 	if err == nil {
 		defer done()
-		v, err = s.load(files)
+		v, err = s.load(migrated(files))
 	}
 	if err != nil { // after a deployment, the node then uses older tables
 		node.Logger().Warn("table: version is invalid on this node", "set", s.name, "version", rollout.ID(files), "err", err)
 		return nil, err
 	}
+	v.id = sync.OnceValue(func() string { return rollout.ID(files) }) // the migration must not change it
 	s.logDoubts(node, v)
 	if running && s.rollout.Active() == nil { // without a database, a node gets the active version after its start
 		if now, err := s.rollout.Status(ctx); err == nil && now.Active == rollout.ID(files) {

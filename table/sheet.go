@@ -83,7 +83,7 @@ type sheet struct {
 // openSheet finds and binds the header. It returns nil if the rows cannot be read.
 func (l *loader) openSheet(t *tableType, name string, data []byte) *sheet {
 	s := &sheet{source: &source{file: name, sheet: t.name, vertical: t.vertical}, loader: l, table: t, longest: map[*field]int{}, wasEmpty: map[*field]bool{}}
-	text, guessed, p := tablefile.Decode(data)
+	text, p := tablefile.Decode(data)
 	if p != nil {
 		s.failFile(p)
 		return nil
@@ -108,9 +108,6 @@ func (l *loader) openSheet(t *tableType, name string, data []byte) *sheet {
 	before := len(l.problems)
 	if p != nil {
 		s.failFile(p)
-	}
-	if guessed != "" {
-		s.note(problemf("the file is not UTF-8 and was read as %s", "文件不是 UTF-8 编码，已按 %s 读取", guessed))
 	}
 	if s.export != nil && s.export.Hidden > 0 {
 		s.note(problemf("hidden or filtered rows count like all others: %d", "隐藏或被筛选的行同样生效：%d 行", s.export.Hidden))
@@ -467,6 +464,7 @@ func (s *sheet) readCell(r *tablefile.Reader, f *field, dst reflect.Value, colum
 		return false
 	}
 	s.checkBrackets(column, r.Row)
+	s.checkLineBreak(column, r.Row)
 	s.refer(f, dst, column, r.Row)
 	return true
 }

@@ -5,6 +5,7 @@ package table
 import (
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/troupe-go/troupe/internal/tablefile"
 	"github.com/troupe-go/troupe/table/report"
@@ -253,7 +254,11 @@ func valuesIn(r *tablefile.Reader, list *binding, at slot) int {
 	}
 	f := list.field
 	separator, inner := firstSeparator(f.sep)
-	count := len(splitCell(f, r.Cell(at.column), separator, !f.holdsText()))
+	text := r.Cell(at.column)
+	if lines := linesOf(f, text); len(lines) > 1 && !f.holdsText() {
+		text = strings.Join(lines, separator)
+	}
+	count := len(splitCell(f, text, separator, !f.holdsText()))
 	if f.kind == kindStruct && inner == "" {
 		return (count + len(f.fields) - 1) / len(f.fields)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/internal/userfile"
 	"github.com/troupe-go/troupe/rollout"
 )
 
@@ -119,7 +120,11 @@ func decodeLarge(r *http.Request, head []byte, size int64, q *request) error {
 		return fmt.Errorf("%w: the limit for this request is %d bytes", troupe.ErrTooLarge, size)
 	}
 	var members map[string]*member
-	if err := json.Unmarshal(bytes.TrimPrefix(body.Bytes(), []byte("\ufeff")), &members); err != nil {
+	text, err := userfile.Decode(body.Bytes(), nil)
+	if err == nil {
+		err = json.Unmarshal(text, &members)
+	}
+	if err != nil {
 		return fmt.Errorf("%w: %w", troupe.ErrBadArguments, err)
 	}
 	var files map[string][]byte

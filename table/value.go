@@ -31,6 +31,8 @@ type notation struct {
 	rules     *rules
 	unsplit   string // a separator whose full-width form was kept in text that is not a sentence
 	bracketed string // the separator of a list of texts in brackets, if the last cell had one
+	// brokenValue is the separator of a list, if the last cell had a line break that could also stand for it.
+	brokenValue string
 
 	point, comma         bool // the decimal marks that occur
 	dayFirst, monthFirst bool // the date orders that occur
@@ -69,20 +71,20 @@ func (n *notation) read(f *field, dst reflect.Value, cell string) *report.Proble
 		}
 	}
 	own := *n
-	own.bracketed = ""
+	own.bracketed, own.brokenValue = "", ""
 	if n.isCanonical(f, text, escaped) || strings.Contains(f.sep, ",") {
 		own.separator, own.point, own.comma = ',', true, false
 	}
 	var p *report.Problem
 	switch {
 	case f.list:
-		p = own.readList(f, dst, text, f.sep)
+		p = own.readLines(f, dst, text)
 	case f.kind == kindStruct:
 		p = own.readPacked(f, dst, text, f.sep)
 	default:
 		p = own.readOne(f, dst, text, false)
 	}
-	n.unsplit, n.bracketed = own.unsplit, own.bracketed
+	n.unsplit, n.bracketed, n.brokenValue = own.unsplit, own.bracketed, own.brokenValue
 	return p
 }
 
@@ -145,9 +147,6 @@ func (n *notation) parse(f *field, dst reflect.Value, text string, several bool)
 	}
 	switch f.kind {
 	case kindText:
-		if strings.IndexByte(text, 0) >= 0 {
-			return problemf("the text has a NUL character; type it again", "文本中含有 NUL 字符；请重新输入")
-		}
 		dst.SetString(strings.Clone(text)) // or the row would keep the whole file in memory
 	case kindCustom:
 		u, _ := reflect.TypeAssert[encoding.TextUnmarshaler](dst.Addr())

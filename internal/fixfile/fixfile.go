@@ -218,7 +218,11 @@ func ReadKey(path string) (ed25519.PrivateKey, error) {
 
 // ParseKey reads a public key: 32 bytes in base64, as "troupe fix key" prints it.
 func ParseKey(text string) (ed25519.PublicKey, error) {
-	key, err := base64.StdEncoding.DecodeString(typed.Trim(string(userfile.Decode([]byte(text)))))
+	decoded, err := userfile.Text([]byte(text)) // a game may embed the file
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrKey, err)
+	}
+	key, err := base64.StdEncoding.DecodeString(typed.Trim(string(decoded)))
 	if err != nil || len(key) != ed25519.PublicKeySize {
 		return nil, fmt.Errorf("%w: want %d bytes in base64", ErrKey, ed25519.PublicKeySize)
 	}

@@ -6,6 +6,8 @@ import (
 	"bytes"
 	"strconv"
 	"strings"
+
+	"github.com/troupe-go/troupe/internal/userfile"
 )
 
 // Canonical CSV is UTF-8 with a byte order mark, commas and line feeds. Its numbers have a decimal
@@ -44,7 +46,7 @@ func ColumnName(column int) string { return strings.TrimSuffix(CellName(column, 
 // SourceOf returns the origin of a file that a Writer has written, or nil for any other file.
 func SourceOf(data []byte) *Source {
 	line, _, _ := bytes.Cut(data[:min(len(data), 4096)], []byte("\n"))
-	r := NewReader(strings.TrimPrefix(string(line), byteOrderMark), ',')
+	r := NewReader(strings.TrimPrefix(string(line), userfile.ByteOrderMark), ',')
 	r.Next()
 	return r.Source
 }
@@ -58,7 +60,7 @@ type Writer struct {
 // NewWriter starts a file.
 func NewWriter(s Source) *Writer {
 	w := new(Writer)
-	w.WriteString(byteOrderMark)
+	w.WriteString(userfile.ByteOrderMark)
 	cells := []string{sourceDirective, Escape(s.Book), Escape(s.Sheet)}
 	if s.Hidden > 0 {
 		cells = append(cells, hiddenPrefix+strconv.Itoa(s.Hidden))

@@ -17,7 +17,8 @@ import (
 // a member for each parameter, in any letter case. Missing parameters are zero. If the only parameter is
 // a struct or a message, the object may be that value. Errors name the member and contain no values.
 func Arguments(dst reflect.Value, names []string, data []byte) error {
-	members, err := Members(bytes.TrimPrefix(data, []byte("\ufeff")))
+	data = bytes.TrimPrefix(data, []byte("\ufeff")) // not userfile.Decode: the root package must not link x/text
+	members, err := Members(data)
 	if err != nil || len(members) == 0 {
 		return err
 	}

@@ -1,18 +1,23 @@
 // SPDX-License-Identifier: MIT
 
+// encoding/json/v2 reads pointers, lists and maps, and asks decoder.unmarshal about each value. That method reads
+// scalars, and matches the members of a struct: json/v2 knows neither the Go names that the console shows, nor
+// all structs that encoding/json accepts.
+
 package typed
 
 import (
 	"bytes"
 	"encoding"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"reflect"
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/troupe-go/troupe/internal/protomsg"
 	"github.com/troupe-go/troupe/internal/userjson"
@@ -21,10 +26,35 @@ import (
 // maxDepth bounds the nesting of recursive types, and with it the length of an error.
 const maxDepth = 100
 
-// JSON sets dst, which is zero, to a value that a program has sent. It reads what encoding/json
-// writes. It refuses unknown and repeated members and arrays of another length. A null leaves a
-// value zero. Numbers may be quoted, and durations may be strings such as "1h30m".
-func JSON(dst reflect.Value, data []byte) error { return decode(dst, data, false) }
+// origin selects the rules for a text.
+type origin uint8
+
+const (
+	fromProgram origin = iota
+	fromPerson         // null is no number, and times have several forms
+	fromFile           // as fromPerson, and every duration needs its unit
+)
+
+// JSON sets dst to a value that a program has sent. It reads what encoding/json writes. It refuses
+// unknown and repeated members and arrays of another length. A null leaves a value unchanged.
+// Numbers may be quoted, and durations may be strings such as "1h30m".
+func JSON(dst reflect.Value, data []byte) error { return decode(dst, data, fromProgram) }
+
+// File is JSON for the UTF-8 text of a file that a person has edited. With an error, it returns its offset in data.
+func File(dst reflect.Value, data []byte) (offset int64, err error) {
+	if syntax := syntaxError(data); syntax != nil {
+		return syntax.ByteOffset, fmt.Errorf("invalid JSON: %w", syntax.Err)
+	}
+	return newDecoder(data, fromFile).run(dst)
+}
+
+func decode(dst reflect.Value, data []byte, from origin) error {
+	if err := checkSyntax(data); err != nil {
+		return err
+	}
+	_, err := newDecoder(data, from).run(dst)
+	return err
+}
 
 // Member is a member of a JSON object.
 type Member struct {
@@ -38,181 +68,158 @@ func Members(data []byte) ([]Member, error) {
 	if data = bytes.TrimSpace(data); len(data) == 0 || string(data) == "null" {
 		return nil, nil
 	}
-	d, err := newDecoder(data, false)
-	if err != nil {
+	if err := checkSyntax(data); err != nil {
 		return nil, err
 	}
-	if d.peek() != '{' {
+	d := newDecoder(data, fromProgram, jsontext.AllowDuplicateNames(true))
+	if d.PeekKind() != '{' {
 		return nil, errors.New("want a JSON object")
 	}
 	var all []Member
-	err = d.members(func(name string) error {
-		all = append(all, Member{name, d.raw()})
-		return nil
+	err := d.members(func(name string) error {
+		value, err := d.ReadValue()
+		all = append(all, Member{name, json.RawMessage(value)})
+		return err
 	})
 	return all, err
 }
 
-// decoder reads JSON that is known to be valid, so reading tokens cannot fail.
+// decoder reads JSON whose syntax is valid.
 type decoder struct {
-	*json.Decoder
-	data   []byte
-	person bool // the text was typed
-	isFile bool // a duration needs its unit
+	*jsontext.Decoder
+	data []byte
+	from origin
+	// allowsNanoseconds is true if a duration may be a number, as encoding/json writes it.
+	allowsNanoseconds bool
+	// fieldAt has an entry for the depth of each open struct or message: the field that is being read, or "".
+	fieldAt map[int]string
 }
 
-func newDecoder(data []byte, person bool) (*decoder, error) {
-	if !utf8.Valid(data) {
-		return nil, errEncoding
-	}
-	var syntax *json.SyntaxError
-	if err := json.Unmarshal(data, new(json.RawMessage)); errors.As(err, &syntax) {
-		if strings.HasPrefix(syntax.Error(), "unexpected end") {
-			return nil, errors.New("the JSON is incomplete")
-		}
-		return nil, fmt.Errorf("invalid JSON at byte %d; names and strings need double quotes", syntax.Offset)
-	}
-	return &decoder{json.NewDecoder(bytes.NewReader(data)), data, person, false}, nil
+func newDecoder(data []byte, from origin, options ...jsontext.Options) *decoder {
+	options = append(options, allowsLoneSurrogates)
+	return &decoder{Decoder: jsontext.NewDecoder(bytes.NewBuffer(data), options...), data: data, from: from, fieldAt: map[int]string{}}
 }
 
-func decode(dst reflect.Value, data []byte, person bool) error {
-	d, err := newDecoder(data, person)
+// run reads the whole text.
+func (d *decoder) run(dst reflect.Value) (offset int64, err error) {
+	d.allowsNanoseconds = d.from != fromFile && dst.Type() != durationType
+	err = jsonv2.UnmarshalDecode(d.Decoder, dst.Addr().Interface(),
+		jsonv2.WithUnmarshalers(jsonv2.UnmarshalFromFunc(d.unmarshal)),
+		json.FormatByteArrayAsArray(true), json.FormatBytesWithLegacySemantics(true))
 	if err != nil {
-		return err
+		return d.explain(err)
 	}
-	return d.value(dst, 0)
+	return 0, nil
 }
-
-// peek returns the first byte of the next value.
-func (d *decoder) peek() byte { return d.rest()[0] }
 
 // rest returns the input from the next value on.
 func (d *decoder) rest() []byte { return bytes.TrimLeft(d.data[d.InputOffset():], " \t\r\n,:") }
 
-// over returns a decoder that reads a result of raw again.
-func (d *decoder) over(raw []byte) *decoder {
-	return &decoder{json.NewDecoder(bytes.NewReader(raw)), raw, d.person, d.isFile}
-}
-
-func (d *decoder) raw() (raw json.RawMessage) {
-	_ = d.Decode(&raw)
-	return raw
-}
-
-// elements calls read before each value of the array or object that comes next.
-func (d *decoder) elements(read func(i int) error) error {
-	_, _ = d.Token()
-	for i := 0; d.More(); i++ {
-		if err := read(i); err != nil {
+// members calls read before each value of the object that comes next.
+func (d *decoder) members(read func(name string) error) error {
+	if _, err := d.ReadToken(); err != nil {
+		return err
+	}
+	depth := d.StackDepth()
+	for d.PeekKind() != '}' {
+		d.fieldAt[depth] = ""
+		name, err := d.ReadToken()
+		if err == nil {
+			err = read(name.String())
+		}
+		if err != nil {
 			return err
 		}
 	}
-	_, _ = d.Token()
+	delete(d.fieldAt, depth)
+	_, err := d.ReadToken()
+	return err
+}
+
+// readField reads the value of a member. name becomes a part of the path in an error.
+func (d *decoder) readField(dst reflect.Value, name string) error {
+	d.fieldAt[d.StackDepth()] = name
+	return jsonv2.UnmarshalDecode(d.Decoder, dst.Addr().Interface())
+}
+
+// unmarshal gets a pointer to each value and key. errors.ErrUnsupported leaves the value to json/v2.
+func (d *decoder) unmarshal(_ *jsontext.Decoder, target any) error {
+	dst, next := reflect.ValueOf(target).Elem(), d.PeekKind()
+	t, kind := dst.Type(), dst.Kind()
+	parent, tokens := d.StackIndex(d.StackDepth())
+	isList := (kind == reflect.Slice || kind == reflect.Array) && next == '['
+	switch {
+	case parent == '{' && tokens%2 == 0:
+		return d.key(dst)
+	case d.StackDepth() > maxDepth:
+		return d.skipAndRefuse(fmt.Errorf("nested more than %d levels deep", maxDepth))
+	case next == 'n' && !hasOwnForm(t):
+		return d.null(t)
+	case hasOwnForm(t):
+	case kind == reflect.Pointer, isList, kind == reflect.Map && next == '{':
+		dst.SetZero() // json/v2 would write into a default that the caller may share
+		return errors.ErrUnsupported
+	case protomsg.Is(t):
+		return d.message(dst)
+	case kind == reflect.Struct && next == '{':
+		return d.fields(dst)
+	}
+	raw, err := d.ReadValue()
+	if err != nil {
+		return err
+	}
+	return refuse(d.leaf(dst, raw))
+}
+
+func (d *decoder) null(t reflect.Type) error {
+	if err := d.SkipValue(); err != nil {
+		return err
+	}
+	canBeNil := slices.Contains([]reflect.Kind{reflect.Pointer, reflect.Slice, reflect.Map, reflect.Interface}, t.Kind())
+	if d.from != fromProgram && !canBeNil {
+		return refusef("null is not a value: %w", want(t))
+	}
 	return nil
 }
 
-func (d *decoder) members(read func(name string) error) error {
-	return d.elements(func(int) error {
-		token, _ := d.Token()
-		name, _ := token.(string)
-		return read(name)
-	})
-}
-
-func (d *decoder) value(dst reflect.Value, depth int) error {
-	t, first := dst.Type(), d.peek()
-	switch kind := t.Kind(); {
-	case depth > maxDepth:
-		return fmt.Errorf("nested more than %d levels deep", maxDepth)
-	case first == 'n' && !hasOwnForm(t):
-		d.raw()
-		if d.person && !slices.Contains([]reflect.Kind{reflect.Pointer, reflect.Slice, reflect.Map, reflect.Interface}, kind) {
-			return fmt.Errorf("null is not a value: %w", want(t))
-		}
-		return nil
-	case kind == reflect.Pointer:
-		dst.Set(reflect.New(t.Elem()))
-		return d.value(dst.Elem(), depth+1)
-	case hasOwnForm(t):
-	case protomsg.Is(t):
-		return d.message(dst, depth)
-	case kind == reflect.Struct && first == '{':
-		return d.fields(dst, depth)
-	case kind == reflect.Map && first == '{':
-		return d.entries(dst, depth)
-	case (kind == reflect.Slice || kind == reflect.Array) && first == '[':
-		return d.list(dst, depth)
-	}
-	return d.leaf(dst, d.raw(), depth)
-}
-
-func (d *decoder) leaf(dst reflect.Value, raw []byte, depth int) error {
-	t, text := dst.Type(), string(raw)
-	quoted := raw[0] == '"' && json.Unmarshal(raw, &text) == nil
+func (d *decoder) leaf(dst reflect.Value, raw jsontext.Value) error {
+	t, quoted := dst.Type(), raw.Kind() == '"'
 	switch {
-	case t == timeType && quoted && d.person:
-		return setScalar(dst, text)
-	case t == durationType && !quoted && depth > 0 && !d.isFile: // nanoseconds, as encoding/json writes them
+	case t == timeType && quoted && d.from != fromProgram:
+		return setScalar(dst, unquoted(raw))
+	case t == durationType && !quoted && d.allowsNanoseconds:
 	case isScalar(t) && !hasOwnForm(t):
-		return setScalar(dst, text)
+		return setScalar(dst, unquoted(raw))
 	}
 	if userjson.UnmarshalStrictly(raw, dst.Addr().Interface()) == nil {
 		return nil
 	}
 	if isEnum(t) { // the method of a proto2 enum refuses a quoted number
-		return setScalar(dst, text)
+		return setScalar(dst, unquoted(raw))
 	}
-	if t == timeType && !d.person {
+	if t == timeType && d.from == fromProgram {
 		return errors.New("want time.Time: RFC 3339, such as 2026-01-31T18:30:00Z")
 	}
 	return want(t)
 }
 
-func (d *decoder) list(dst reflect.Value, depth int) error {
-	t, n := dst.Type(), 0
-	if t.Kind() == reflect.Slice {
-		dst.Set(reflect.MakeSlice(t, 0, 0))
+// unquoted returns the content of a string, and the JSON of any other value.
+func unquoted(raw jsontext.Value) string {
+	if text, err := jsontext.AppendUnquote(nil, raw); err == nil {
+		return string(text)
 	}
-	err := d.elements(func(i int) error {
-		if n++; t.Kind() == reflect.Slice {
-			dst.Grow(1)
-			dst.SetLen(n)
-		} else if i >= t.Len() {
-			d.raw()
-			return nil
-		}
-		if err := d.value(dst.Index(i), depth+1); err != nil {
-			return fmt.Errorf("element %d: %w", n, err)
-		}
-		return nil
-	})
-	if err == nil && n != dst.Len() {
-		return fmt.Errorf("want %d elements for %s, got %d", dst.Len(), t, n)
-	}
-	return err
+	return string(raw)
 }
 
-// entries reads a map. Errors give the position of an entry, since keys are data.
-func (d *decoder) entries(dst reflect.Value, depth int) error {
-	t := dst.Type()
-	dst.Set(reflect.MakeMap(t))
-	return d.members(func(name string) error {
-		key, value := reflect.New(t.Key()).Elem(), reflect.New(t.Elem()).Elem()
-		err := Key(key, name)
-		switch {
-		case err != nil:
-			err = fmt.Errorf("key: %w", err)
-		case dst.MapIndex(key).IsValid():
-			err = errors.New("the key is given twice")
-		default:
-			err = d.value(value, depth+1)
-		}
-		if err != nil {
-			return fmt.Errorf("entry %d: %w", dst.Len()+1, err)
-		}
-		dst.SetMapIndex(key, value)
-		return nil
-	})
+func (d *decoder) key(dst reflect.Value) error {
+	name, err := d.ReadToken()
+	if err != nil {
+		return err
+	}
+	if err := Key(dst, name.String()); err != nil {
+		return refusef("key: %w", err)
+	}
+	return nil
 }
 
 // Key sets dst to the map key that has the given name in a JSON object.
@@ -234,60 +241,7 @@ func Key(dst reflect.Value, name string) error {
 	return nil
 }
 
-// field is a struct field that JSON can set.
-type field struct {
-	name   string // in JSON
-	goName string // as consoles show it
-	index  []int
-	quoted bool // the tag has the option "string"
-}
-
-// fieldsOf lists the fields of a struct and of the structs that it embeds, the outer ones first.
-func fieldsOf(t reflect.Type) (all []field) {
-	type embedded struct {
-		t     reflect.Type
-		index []int
-	}
-	queue := []embedded{{t, nil}}
-	for i := 0; i < len(queue); i++ {
-		for f := range queue[i].t.Fields() {
-			tag := f.Tag.Get("json")
-			name, options, _ := strings.Cut(tag, ",")
-			index, inner := slices.Concat(queue[i].index, f.Index), f.Type
-			if inner.Kind() == reflect.Pointer && f.IsExported() {
-				inner = inner.Elem()
-			}
-			switch {
-			case tag == "-":
-			case f.Anonymous && name == "" && inner.Kind() == reflect.Struct:
-				if !slices.ContainsFunc(queue, func(e embedded) bool { return e.t == inner }) {
-					queue = append(queue, embedded{inner, index})
-				}
-			case f.IsExported():
-				if name == "" {
-					name = f.Name
-				}
-				all = append(all, field{name, f.Name, index, slices.Contains(strings.Split(options, ","), "string")})
-			}
-		}
-	}
-	return all
-}
-
-func findField(all []field, name string) int {
-	for _, matches := range []func(f field) bool{
-		func(f field) bool { return f.name == name },
-		func(f field) bool { return strings.EqualFold(f.name, name) },
-		func(f field) bool { return strings.EqualFold(f.goName, name) },
-	} {
-		if i := slices.IndexFunc(all, matches); i >= 0 {
-			return i
-		}
-	}
-	return -1
-}
-
-func (d *decoder) fields(dst reflect.Value, depth int) error {
+func (d *decoder) fields(dst reflect.Value) error {
 	all := fieldsOf(dst.Type())
 	seen := make([]bool, len(all))
 	return d.members(func(name string) error {
@@ -297,28 +251,20 @@ func (d *decoder) fields(dst reflect.Value, depth int) error {
 			for i, f := range all {
 				names[i] = f.name
 			}
-			return fmt.Errorf("unknown member %.64q; the members are %s", name, strings.Join(names, ", "))
+			return refusef("unknown member %.64q; the members are %s", name, strings.Join(names, ", "))
 		}
-		f, at := all[i], dst
+		f := all[i]
 		if seen[i] {
-			return fmt.Errorf("member %q is given twice", f.name)
+			return refusef("member %q is given twice", f.name)
 		}
 		seen[i] = true
-		for _, step := range f.index {
-			if at.Kind() == reflect.Pointer {
-				if at.IsNil() {
-					at.Set(reflect.New(at.Type().Elem()))
-				}
-				at = at.Elem()
-			}
-			at = at.Field(step)
+		value := f.in(dst)
+		if err := d.readField(value, f.name); err != nil {
+			return err
 		}
-		if err := d.value(at, depth+1); err != nil {
-			return fmt.Errorf("%s: %w", f.name, err)
-		}
-		if f.quoted && at.Kind() == reflect.String {
-			if inner, err := strconv.Unquote(at.String()); err == nil {
-				at.SetString(inner)
+		if f.quoted && value.Kind() == reflect.String {
+			if inner, err := strconv.Unquote(value.String()); err == nil {
+				value.SetString(inner)
 			}
 		}
 		return nil

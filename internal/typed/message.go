@@ -24,23 +24,22 @@ func isWellKnown(t reflect.Type) bool {
 	return m != nil && m.Desc.FullName().Parent() == "google.protobuf"
 }
 
-func (d *decoder) message(dst reflect.Value, depth int) error {
+func (d *decoder) message(dst reflect.Value) error {
 	t := protomsg.Of(dst.Type())
 	if isWellKnown(t.Go) {
-		raw := d.raw()
-		if protojson.Unmarshal(raw, t.At(dst.Addr().UnsafePointer())) == nil { // its errors repeat values
-			return nil
+		raw, err := newDecoder(d.rest(), d.from).ReadValue()
+		if err == nil && protojson.Unmarshal(raw, t.At(dst.Addr().UnsafePointer())) == nil { // its errors repeat values
+			return d.SkipValue()
 		}
-		if raw[0] != '{' || bytes.Contains(raw, []byte(`"@type"`)) {
-			return fmt.Errorf("want %v in the JSON of protobuf%s", t.Go, wellKnownExamples[string(t.Desc.Name())])
+		if d.PeekKind() != '{' || bytes.Contains(raw, []byte(`"@type"`)) {
+			return d.skipAndRefuse(fmt.Errorf("want %v in the JSON of protobuf%s", t.Go, wellKnownExamples[string(t.Desc.Name())]))
 		}
 		dst.SetZero()
-		d = d.over(raw)
 	}
-	if d.peek() != '{' {
-		return want(t.Go)
+	if d.PeekKind() != '{' {
+		return d.skipAndRefuse(want(t.Go))
 	}
-	r := messageReader{decoder: d, dst: dst, depth: depth, given: make(map[string]*protomsg.Field)}
+	r := messageReader{decoder: d, dst: dst, given: make(map[string]*protomsg.Field)}
 	return r.object(t.Fields, true)
 }
 
@@ -54,7 +53,6 @@ var wellKnownExamples = map[string]string{
 type messageReader struct {
 	*decoder
 	dst   reflect.Value
-	depth int
 	given map[string]*protomsg.Field // by the name of the field, or of its oneof
 }
 
@@ -67,42 +65,40 @@ func (r *messageReader) object(fields []*protomsg.Field, allowsOneofs bool) erro
 		cases := slices.DeleteFunc(slices.Clone(fields), func(f *protomsg.Field) bool { return f.Oneof == "" || !isSameName(f.Oneof, name) })
 		isOneof := allowsOneofs && len(cases) > 0
 		switch {
-		case name == "@proto", isOneof && r.peek() == 'n': // a copied ticket has both
-			r.raw()
-			return nil
-		case isOneof && r.peek() == '{':
+		case name == "@proto", isOneof && r.PeekKind() == 'n': // a copied ticket has both
+			return r.SkipValue()
+		case isOneof && r.PeekKind() == '{':
 			return r.object(cases, false)
 		}
 		names := make([]string, len(fields))
 		for i, f := range fields {
 			names[i] = string(f.Desc.Name())
 		}
-		return fmt.Errorf("unknown member %.64q; the members are %s", name, strings.Join(names, ", "))
+		return refusef("unknown member %.64q; the members are %s", name, strings.Join(names, ", "))
 	})
 }
 
 func (r *messageReader) field(f *protomsg.Field) error {
 	value := reflect.New(f.Type).Elem()
 	holdsAnyJSON := f.Desc.Message() != nil && f.Desc.Message().FullName() == "google.protobuf.Value" && !f.Desc.IsList()
-	isBlank := r.person && isScalar(f.Type) && bytes.HasPrefix(r.rest(), []byte(`""`)) // an empty input of the console's form
+	isBlank := r.from != fromProgram && isScalar(f.Type) && bytes.HasPrefix(r.rest(), []byte(`""`)) // an empty input of the console's form
 	target := value
 	switch {
 	case holdsAnyJSON:
 		value.Set(reflect.New(f.Type.Elem()))
 		target = value.Elem()
-	case f.Desc.HasPresence() && (isBlank || r.peek() == 'n'):
-		r.raw()
-		return nil
+	case f.Desc.HasPresence() && (isBlank || r.PeekKind() == 'n'):
+		return r.SkipValue()
 	}
 	slot := cmp.Or(f.Oneof, f.Name)
 	if other := r.given[slot]; other == f {
-		return fmt.Errorf("member %q is given twice", f.Desc.Name())
+		return refusef("member %q is given twice", f.Desc.Name())
 	} else if other != nil {
-		return fmt.Errorf("%s and %s belong to one oneof: give only one of them", other.Desc.Name(), f.Desc.Name())
+		return refusef("%s and %s belong to one oneof: give only one of them", other.Desc.Name(), f.Desc.Name())
 	}
 	r.given[slot] = f
-	if err := r.value(target, r.depth+1); err != nil {
-		return fmt.Errorf("%s: %w", f.Desc.Name(), err)
+	if err := r.readField(target, string(f.Desc.Name())); err != nil {
+		return err
 	}
 	f.Set(r.dst, value)
 	return nil

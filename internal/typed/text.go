@@ -6,7 +6,6 @@
 package typed
 
 import (
-	"encoding"
 	"encoding/base64"
 	"encoding/hex"
 	"encoding/json"
@@ -20,6 +19,8 @@ import (
 	"time"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/troupe-go/troupe/internal/userjson"
 )
 
 var errEncoding = errors.New("the text is not UTF-8")
@@ -66,18 +67,18 @@ func setText(dst reflect.Value, text string) error {
 	case !utf8.ValidString(text):
 		return errEncoding
 	case quoted || trimmed == "null":
-		return decode(dst, []byte(trimmed), true)
+		return decode(dst, []byte(trimmed), fromPerson)
 	case t.Kind() == reflect.Pointer:
 		dst.Set(reflect.New(t.Elem()))
 		return setText(dst.Elem(), text)
 	case t == timeType, t == durationType:
 		return setScalar(dst, trimmed)
 	case hasOwnForm(t), t.Kind() == reflect.Interface, isWellKnown(t) && !strings.HasPrefix(Narrow(trimmed), "{"):
-		if json.Valid([]byte(trimmed)) && decode(dst, []byte(trimmed), true) == nil {
+		if json.Valid([]byte(trimmed)) && decode(dst, []byte(trimmed), fromPerson) == nil {
 			return nil
 		}
 		data, _ := json.Marshal(trimmed) // a string
-		return decode(dst, data, true)
+		return decode(dst, data, fromPerson)
 	case isBytes(t) && !strings.HasPrefix(trimmed, "["):
 		return setBytes(dst, trimmed)
 	case isScalar(t):
@@ -85,7 +86,7 @@ func setText(dst reflect.Value, text string) error {
 	case !strings.ContainsAny(Narrow(trimmed), "{["):
 		return want(t)
 	}
-	return decode(dst, []byte(narrowOutsideStrings(trimmed)), true)
+	return decode(dst, []byte(narrowOutsideStrings(trimmed)), fromPerson)
 }
 
 func narrowOutsideStrings(text string) string {
@@ -110,10 +111,7 @@ var (
 	durationType = reflect.TypeFor[time.Duration]()
 )
 
-func hasOwnForm(t reflect.Type) bool {
-	p := reflect.PointerTo(t)
-	return p.Implements(reflect.TypeFor[json.Unmarshaler]()) || p.Implements(reflect.TypeFor[encoding.TextUnmarshaler]())
-}
+func hasOwnForm(t reflect.Type) bool { return userjson.HasUnmarshaler(t) }
 
 func isBytes(t reflect.Type) bool {
 	return t.Kind() == reflect.Slice && t.Elem().Kind() == reflect.Uint8
@@ -213,7 +211,7 @@ func setScalar(dst reflect.Value, text string) error {
 		dst.Set(reflect.ValueOf(at))
 	case t == durationType:
 		var d time.Duration
-		d, ok = parseDuration(text)
+		d, ok = ParseDuration(text)
 		dst.SetInt(int64(d))
 	case t.Kind() == reflect.Bool:
 		dst.SetBool(strings.EqualFold(text, "true"))

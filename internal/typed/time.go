@@ -3,7 +3,6 @@
 package typed
 
 import (
-	"math"
 	"regexp"
 	"strings"
 	"time"
@@ -13,7 +12,7 @@ var (
 	yearFirst = regexp.MustCompile(`^(\d{4}) ?[-/.年] ?(\d\d?) ?[-/.月] ?(\d\d?)(?:日 ?|[Tt ]|$)`)
 	// "1 30m" must not become 130m.
 	splitNumber = regexp.MustCompile(`[\d.] +[\d.]`)
-	days        = regexp.MustCompile(`^([\d.]+)d`)
+	days        = regexp.MustCompile(`[\d.]+d`)
 )
 
 // parseTime reads dates that begin with the year or name the month; 03/04/2026 is ambiguous. A time
@@ -36,33 +35,16 @@ func parseTime(text string) (time.Time, bool) {
 	return time.Time{}, false
 }
 
-// parseDuration is time.ParseDuration with days, and with spaces between the parts. An upper-case
+// ParseDuration is time.ParseDuration with days, and with spaces between the parts. An upper-case
 // M stays refused: it often means months.
-func parseDuration(text string) (time.Duration, bool) {
-	if splitNumber.MatchString(text) {
+func ParseDuration(text string) (time.Duration, bool) {
+	const maxBytes = 200
+	if len(text) > maxBytes || splitNumber.MatchString(text) {
 		return 0, false
 	}
 	text = strings.NewReplacer(" ", "", "D", "d", "H", "h", "S", "s", "min", "m").Replace(text)
-	rest, negative := strings.CutPrefix(text, "-")
-	parts := days.FindStringSubmatch(rest)
-	if parts == nil {
-		d, err := time.ParseDuration(text)
-		return d, err == nil
-	}
-	hours, err := time.ParseDuration(parts[1] + "h")
-	if err != nil || hours > math.MaxInt64/24 {
-		return 0, false
-	}
-	d := 24 * hours
-	if rest = rest[len(parts[0]):]; rest != "" {
-		more, err := time.ParseDuration(rest)
-		if err != nil || more < 0 || more > math.MaxInt64-d {
-			return 0, false
-		}
-		d += more
-	}
-	if negative {
-		d = -d
-	}
-	return d, true
+	// The parts of a duration add up, so 1.5d is 24 times 1.5h.
+	text = days.ReplaceAllStringFunc(text, func(part string) string { return strings.Repeat(strings.TrimSuffix(part, "d")+"h", 24) })
+	d, err := time.ParseDuration(text)
+	return d, err == nil
 }

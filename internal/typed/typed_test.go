@@ -4,8 +4,11 @@ package typed
 
 import (
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"net/netip"
 	"reflect"
+	"strings"
 	"testing"
 	"time"
 
@@ -77,6 +80,7 @@ func TestTextRefuses(t *testing.T) {
 		{order{}, `Parts: element 2: unknown member "item_id"`, []string{`{"Parts":[{},{"item_id":1}]}`}},
 		{order{}, "Place: want 2 elements", []string{`{"Place":[1,2,3]}`, `{"Place":[640.640]}`}},
 		{order{}, "given twice", []string{`{"item":1,"Item":2}`, `{"Bag":{"1":1,"01":2}}`}},
+		{order{}, `Parts: element 1: member "item" is given twice`, []string{`{"Parts":[{"item":1,"item":2}]}`, `{"Parts":[{"item":1,"ItemID":2}]}`}},
 		{order{}, "item: null", []string{`{"item":null}`}},
 		{order{}, "incomplete", []string{`{"item":1`}},
 		{order{}, "invalid JSON", []string{`{"item":1} {}`, `{item:1}`}},
@@ -85,6 +89,56 @@ func TestTextRefuses(t *testing.T) {
 		for _, text := range c.texts {
 			require.ErrorContains(t, Text(reflect.New(reflect.TypeOf(c.zero)).Elem(), text), c.cause, text)
 		}
+	}
+}
+
+func TestErrorsHaveThePathButNoValue(t *testing.T) {
+	for text, want := range map[string]string{
+		`{"a":[],"4809":[{},{"item":48090000000}]}`: "entry 2: element 2: item: want int32",
+		`{"4809":[{"Bag":{"1":1,"2":4809}}]}`:       "entry 1: element 1: Bag: entry 2: want uint8",
+		`{"4809":[{"Bag":{"4809x":1}}]}`:            "entry 1: element 1: Bag: entry 1: key: want int32",
+		`{"4809":[{"Place":[4809]}]}`:               "entry 1: element 1: Place: want 2 elements",
+		`{"4809":[{"Blob":[1,4809]}]}`:              "entry 1: element 1: Blob: element 2: want uint8",
+		`{"4809":[[4809]]}`:                         "entry 1: element 1: want typed.order: a JSON object",
+		`{"4809":{"4809":1}}`:                       "entry 1: want []typed.order: a JSON array",
+		`{"4809":[],"4809":[]}`:                     "a key is given twice",
+		`{"4809":[` + strings.Repeat(`{"Parts":[`, 60) + strings.Repeat("]}", 61): "nested more than 100 levels",
+		`{"4809":4809x}`: "invalid JSON at byte 13",
+	} {
+		_, err := typeIn[map[string][]order](text)
+		require.ErrorContains(t, err, want)
+		require.NotContains(t, err.Error(), "4809")
+	}
+}
+
+func TestFileDoesNotChangeSharedDefaults(t *testing.T) {
+	parts, bag := []order{{ItemID: 1}}, map[int32]uint8{1: 1}
+	got := order{Parts: parts, Bag: bag}
+	_, err := File(reflect.ValueOf(&got).Elem(), []byte(`{"Parts":[{"item":2}],"Bag":{"2":2}}`))
+	require.NoError(t, err)
+	require.Equal(t, order{Parts: []order{{ItemID: 2}}, Bag: map[int32]uint8{2: 2}}, got)
+	require.Equal(t, []order{{ItemID: 1}}, parts)
+	require.Len(t, bag, 1)
+}
+
+// cents has only the method of json/v2.
+type cents struct{ n int64 }
+
+func (c *cents) UnmarshalJSONFrom(d *jsontext.Decoder) error { return jsonv2.UnmarshalDecode(d, &c.n) }
+
+func TestEmbeddedUnmarshalerFrom(t *testing.T) {
+	type sale struct {
+		cents
+		Buyer string
+	}
+	got, err := typeIn[[]sale](`[499,{"cents":5,"Buyer":"Ann"}]`)
+	require.NoError(t, err)
+	require.Equal(t, []sale{{cents{499}, ""}, {cents{5}, "Ann"}}, got)
+}
+
+func TestDistance(t *testing.T) {
+	for names, want := range map[[2]string]int{{"kitten", "sitting"}: 3, {"", "ab"}: 2, {"价格", "价值"}: 1, {"a", "a"}: 0} {
+		require.Equal(t, want, Distance([]rune(names[0]), []rune(names[1])), names)
 	}
 }
 

@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: MIT
 
-// Package userfile reads files that a user names or edits, within a size limit.
+// Package userfile reads files that a user names or edits, within a size limit. It is the only place where
+// bytes become text.
 package userfile
 
 import (
 	"bytes"
-	"encoding/binary"
 	"fmt"
 	"io"
 	"os"
-	"unicode/utf16"
 )
 
 // Read is os.ReadFile for a file of at most limit bytes. It checks the size before it reads, and
@@ -34,30 +33,25 @@ func Read(name string, limit int64) ([]byte, error) {
 	return data, err
 }
 
-// ReadText is Read followed by Decode.
+// ReadText is Read followed by Text.
 func ReadText(name string, limit int64) ([]byte, error) {
 	data, err := Read(name, limit)
-	return Decode(data), err
+	if err != nil {
+		return nil, err
+	}
+	text, err := Text(data)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	return text, nil
 }
 
-// Decode returns text as UTF-8 without a byte order mark, with "\n" as line end. It recognizes UTF-16,
-// which PowerShell's > writes, by its mark or by an ASCII character at the start.
-func Decode(data []byte) []byte {
-	var order binary.ByteOrder
-	switch {
-	case len(data) < 2 || len(data)%2 != 0:
-	case data[0] == 0xff && data[1] == 0xfe, data[0] != 0 && data[1] == 0:
-		order = binary.LittleEndian
-	case data[0] == 0xfe && data[1] == 0xff, data[0] == 0 && data[1] != 0:
-		order = binary.BigEndian
+// Text is Decode without a named encoding. The result has "\n" as line end.
+func Text(data []byte) ([]byte, error) {
+	text, err := Decode(data, nil)
+	if err != nil {
+		return nil, err
 	}
-	if order != nil {
-		units := make([]uint16, len(data)/2)
-		for i := range units {
-			units[i] = order.Uint16(data[2*i:])
-		}
-		data = []byte(string(utf16.Decode(units)))
-	}
-	data = bytes.ReplaceAll(bytes.TrimLeft(data, "\ufeff"), []byte("\r\n"), []byte("\n"))
-	return bytes.ReplaceAll(data, []byte("\r"), []byte("\n"))
+	text = bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
+	return bytes.ReplaceAll(text, []byte("\r"), []byte("\n")), nil
 }

@@ -3,7 +3,6 @@
 package xlsx_test
 
 import (
-	"flag"
 	"io"
 	"maps"
 	"os"
@@ -18,7 +17,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/xuri/excelize/v2"
-	"golang.org/x/text/encoding/simplifiedchinese"
 
 	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/table"
@@ -306,40 +304,6 @@ func TestBrokenFiles(t *testing.T) {
 		_, err := xlsx.Convert(files{"items.xlsx": c.data})
 		requireProblems(t, err, "items.xlsx"+c.want)
 	}
-}
-
-func TestChineseExcelCSV(t *testing.T) {
-	text, err := simplifiedchinese.GBK.NewEncoder().String("道具表\r\nID,Name,Price,#备注\r\n1,屠龙刀（传说）,5,镕铸\r\n2,朱雀·珮 €,6\r\n")
-	require.NoError(t, err)
-	rows, notes, err := load(files{"Items.csv": []byte(text)})
-	require.NoError(t, err)
-	require.Equal(t, []Item{{ID: 1, Name: "屠龙刀（传说）", Price: 5}, {ID: 2, Name: "朱雀·珮 €", Price: 6}}, rows)
-	require.Contains(t, notes[0].Text, "read as GBK")
-}
-
-var writeGBK = flag.Bool("write-gbk", false, "write the GBK table of the root module")
-
-// TestGBKTable is in this module because the root module does not depend on golang.org/x/text.
-func TestGBKTable(t *testing.T) {
-	const path = "../../internal/tablefile/gbk.bin"
-	var want []byte
-	for lead := 0x81; lead < 0xff; lead++ {
-		for trail := 0x40; trail < 0xff; trail++ {
-			text, err := simplifiedchinese.GBK.NewDecoder().Bytes([]byte{byte(lead), byte(trail)})
-			require.NoError(t, err)
-			r := []rune(string(text))[0]
-			if r == '\ufffd' {
-				r = 0
-			}
-			want = append(want, byte(r>>8), byte(r))
-		}
-	}
-	if *writeGBK {
-		require.NoError(t, os.WriteFile(path, want, 0o644))
-	}
-	got, err := os.ReadFile(path)
-	require.NoError(t, err)
-	require.True(t, slices.Equal(want, got), "run this test with -write-gbk")
 }
 
 func FuzzSheet(f *testing.F) {

@@ -77,13 +77,9 @@ func convert(data []byte, header []string) ([]byte, error) {
 	return out.Bytes(), err
 }
 
-// toUTF8 accepts UTF-8 and UTF-16, with or without a byte order mark.
+// toUTF8 accepts UTF-8, and UTF-16 with a byte order mark.
 func toUTF8(data []byte) ([]byte, error) {
-	encoding := unicode.UTF8
-	if zero := bytes.IndexByte(data, 0); zero == 0 || zero == 1 { // JSON starts with an ASCII character
-		encoding = unicode.UTF16(zero == 1, unicode.IgnoreBOM) // true is little endian
-	}
-	data, _, err := transform.Bytes(unicode.BOMOverride(encoding.NewDecoder()), data)
+	data, _, err := transform.Bytes(unicode.BOMOverride(unicode.UTF8.NewDecoder()), data)
 	if at := bytes.IndexRune(data, utf8.RuneError); at >= 0 {
 		return nil, fmt.Errorf("line %d: a letter cannot be read; save the file as UTF-8", lineAt(data, at))
 	}

@@ -45,7 +45,6 @@ func TestTablesAsTheyAreSaved(t *testing.T) {
 		"Windows' line ends":   {"items.json", strings.ReplaceAll(clean, "\n", "\r\n")},
 		"UTF-16":               {"items.json", utf16Of(binary.LittleEndian, "\ufeff"+clean)},
 		"UTF-16, big endian":   {"items.json", utf16Of(binary.BigEndian, "\ufeff"+clean)},
-		"UTF-16, no mark":      {"items.json", utf16Of(binary.LittleEndian, clean)},
 		"whole number as 40.0": {"items.json", strings.Replace(clean, "40", "40.0", 1)},
 		"name in capitals":     {"ITEMS.JSON", clean},
 		"column in capitals":   {"items.json", strings.Replace(clean, `"heal"`, `"Heal"`, 1)},

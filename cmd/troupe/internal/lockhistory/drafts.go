@@ -22,7 +22,6 @@ import (
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/lock"
 	"github.com/troupe-go/troupe/internal/atomicfile"
-	"github.com/troupe-go/troupe/internal/userfile"
 )
 
 // SessionVariable is the environment variable that identifies one run of "troupe dev" to the generator.
@@ -138,6 +137,5 @@ func BeforeUncommitted(ctx context.Context, dir string) *lock.File {
 	if err != nil || commit != "" {
 		return nil
 	}
-	f, _ := lock.Parse(lock.FileName, userfile.Decode([]byte(staged))) // nil for a damaged version
-	return f
+	return parseVersion(lock.FileName, []byte(staged))
 }

@@ -209,7 +209,17 @@ func (h *History) file(object string) *lock.File {
 	case err != nil || data == nil:
 		h.err = fmt.Errorf("git cannot read the object %s, as in a partial clone: %w", object, cmp.Or(err, fs.ErrNotExist))
 	default:
-		h.files[object], _ = lock.Parse(object, userfile.Decode(data)) // a committed version cannot be repaired
+		h.files[object] = parseVersion(object, data)
 	}
 	return h.files[object]
+}
+
+// parseVersion returns nil for a damaged version of the lock file, because a committed version cannot be repaired.
+func parseVersion(name string, data []byte) *lock.File {
+	text, err := userfile.Text(data)
+	if err != nil {
+		return nil
+	}
+	f, _ := lock.Parse(name, text)
+	return f
 }
