@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: MIT
 
-// Under "troupe dev", embedded pages are served from disk, and reload when their files change.
+// Under "troupe dev", embedded pages are served from disk, reload when their files change, and show build errors.
 
 package server
 
 import (
 	"bytes"
 	_ "embed" // for reloadScript
+	"encoding/json"
 	"errors"
 	"fmt"
 	"hash/fnv"
@@ -32,6 +33,8 @@ const (
 	devEmbeddedFile = "embedded"
 	// The server appends a line for each folder that it serves from disk.
 	devPagesFile = "pages"
+	// The command keeps the output of a failed build in this file, until a build succeeds.
+	devErrorFile = "error"
 )
 
 const (
@@ -135,7 +138,8 @@ func (p *devPage) serveFile(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// awaitChange responds with status 205 when the files differ from the request's version, and otherwise with 204.
+// awaitChange responds with status 205 when the files differ from the request's version, with the build's error when
+// that differs from the request's, and otherwise with 204.
 func (p *devPage) awaitChange(w http.ResponseWriter, r *http.Request) error {
 	deadline := time.Now().Add(devMaxWait)
 	for time.Now().Before(deadline) && !p.stopping.Load() {
@@ -147,6 +151,15 @@ func (p *devPage) awaitChange(w http.ResponseWriter, r *http.Request) error {
 			w.WriteHeader(http.StatusResetContent)
 			return nil
 		}
+		failure, err := readBuildError(p.devDir)
+		if err != nil {
+			return err
+		}
+		if failure.ID != r.URL.Query().Get("error") {
+			w.Header().Set("Content-Type", "application/json")
+			_ = json.NewEncoder(w).Encode(failure) // the page has gone
+			return nil
+		}
 		select {
 		case <-r.Context().Done():
 			return nil
@@ -155,6 +168,29 @@ func (p *devPage) awaitChange(w http.ResponseWriter, r *http.Request) error {
 	}
 	w.WriteHeader(http.StatusNoContent)
 	return nil
+}
+
+// A buildError is zero after a successful build.
+type buildError struct {
+	ID     string `json:"id"`
+	Output string `json:"output"`
+}
+
+func readBuildError(devDir string) (buildError, error) {
+	output, err := os.ReadFile(filepath.Join(devDir, devErrorFile))
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
+		return buildError{}, err
+	}
+	if len(output) == 0 {
+		return buildError{}, nil
+	}
+	return buildError{ID: hashText(string(output)), Output: string(output)}, nil
+}
+
+func hashText(text string) string {
+	hash := fnv.New64a()
+	fmt.Fprint(hash, text)
+	return strconv.FormatUint(hash.Sum64(), 16)
 }
 
 // embeddedFiles has the hashes of files by their paths.
@@ -182,9 +218,7 @@ func (all embeddedFiles) below(folder string) embeddedFiles {
 }
 
 func (all embeddedFiles) version() string {
-	hash := fnv.New64a()
-	fmt.Fprint(hash, all) // in the order of the keys
-	return strconv.FormatUint(hash.Sum64(), 16)
+	return hashText(fmt.Sprint(all)) // in the order of the keys
 }
 
 // folderOf returns the only folder whose files a file server has embedded, or "".

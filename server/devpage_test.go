@@ -3,6 +3,7 @@
 package server_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -64,6 +65,18 @@ func TestPageUnderTroupeDev(t *testing.T) {
 	status, waited := wait()
 	require.Equal(t, http.StatusNoContent, status)
 	require.Greater(t, waited, time.Second)
+
+	// known is the ID of the error that the page shows.
+	nextError := func(output, known string) (got struct{ ID, Output string }) {
+		require.NoError(t, os.WriteFile(filepath.Join(d.dir, "error"), []byte(output), 0o600))
+		_, body := get(t, s.URL()+"/?troupe-dev=wait&"+version+"&error="+known)
+		require.NoError(t, json.Unmarshal([]byte(body), &got))
+		require.Equal(t, output, got.Output)
+		return got
+	}
+	first := nextError("undefined: <a>", "")
+	second := nextError("undefined: <b>", first.ID)
+	require.Zero(t, nextError("", second.ID))
 
 	d.save("page/my style.css", "green")
 	d.save("page/new.js", "added")

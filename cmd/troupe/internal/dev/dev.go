@@ -5,6 +5,7 @@
 package dev
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,8 +28,8 @@ import (
 const usage = `usage: troupe dev [PACKAGE] [flags of the server]
 
 Runs "go generate ./...", builds PACKAGE (default "."), and runs it. When a source file or an embedded
-file changes, it does so again. After an error, the old server keeps running. A change of an embedded
-page only reloads the browser.
+file changes, it does so again. After an error, the old server keeps running, and the page shows the
+error. A change of an embedded page only reloads the browser.
 The server gets the environment variable TROUPE_DEV=1.
 `
 
@@ -90,6 +91,8 @@ func Run(ctx context.Context, dir string, args []string, stdout, stderr io.Write
 	}
 	defer os.RemoveAll(d.temp)
 	defer d.stopServer()
+	d.placeholder.addr = httpAddress(d.args)
+	defer d.placeholder.close()
 	d.watch(ctx)
 	return 0
 }
@@ -110,6 +113,8 @@ type session struct {
 	server *exec.Cmd // nil if none runs
 	exited chan error
 	sum    uint64 // of the server's program
+
+	placeholder placeholder // has the server's port while no server runs
 }
 
 func (d *session) say(format string, args ...any) {
@@ -143,6 +148,7 @@ func (d *session) watch(ctx context.Context) {
 			state := d.server.ProcessState
 			if d.forgetServer(); ctx.Err() == nil { // the terminal sends Ctrl-C to the server too
 				d.say("the server has stopped (%v); it starts again after the next change", state)
+				d.showPlaceholder("The server has stopped", fmt.Sprintf("%v\nThe terminal has the server's output.", state))
 			}
 		case <-time.After(pause):
 		}
@@ -194,6 +200,9 @@ func (d *session) update(ctx context.Context, before snapshot, edited []string) 
 		case !maps.Equal(generated, attempted):
 			attempted = generated
 			output, err = d.apply(ctx, generated, began, repeat > 0)
+			if err == nil {
+				d.publishError("")
+			}
 		}
 		if err != nil && ctx.Err() == nil {
 			next := "waiting for a change"
@@ -201,6 +210,7 @@ func (d *session) update(ctx context.Context, before snapshot, edited []string) 
 				next = "the old server keeps running"
 			}
 			d.say("the build has failed (%v); %s\n%s", err, next, output)
+			d.showError(cmp.Or(output, err.Error()))
 		}
 		if len(changed) == 0 || ctx.Err() != nil {
 			return generated
@@ -375,6 +385,7 @@ func (d *session) restart(program string, files snapshot, began time.Time, repea
 	server.Env = append(server.Environ(), "TROUPE_DEV=1") // the game of "troupe new" then ignores a stray PORT or DATABASE_URL
 	server.Env = append(server.Env, "TROUPE_DEV_DIR="+d.temp)
 	server.SysProcAttr = serverAttributes()
+	d.placeholder.close()
 	if err := server.Start(); err != nil {
 		return err
 	}

@@ -122,7 +122,7 @@ func TestRun(t *testing.T) {
 	write(t, dir, map[string]string{"go.mod": "module game\n\ngo 1.27\n", "main.go": program, "word.proto": "one"})
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	go func() { code <- Run(ctx, dir, []string{"-flag"}, out, out) }()
+	go func() { code <- Run(ctx, dir, []string{"-flag", "-http", "127.0.0.1:0"}, out, out) }()
 	out.await(t, "building")
 	out.await(t, "running one -flag TROUPE_DEV=1")
 
@@ -133,6 +133,9 @@ func TestRun(t *testing.T) {
 	write(t, dir, map[string]string{"word.proto": "crash", "main.go": program})
 	out.await(t, "saved one")
 	out.await(t, "exit status 3")
+	out.await(t, "the error is also on ")
+	_, page := get(t, out.await(t, "\n"))
+	require.Contains(t, page, "exit status 3")
 	write(t, dir, map[string]string{"word.proto": "two"})
 	out.await(t, "running two")
 	cancel()

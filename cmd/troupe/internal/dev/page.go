@@ -18,6 +18,7 @@ import (
 const (
 	embeddedFile = "embedded"
 	pagesFile    = "pages"
+	errorFile    = "error"
 )
 
 // publishAttempts is more than 1, because Windows cannot replace a file while the server reads it.
@@ -31,8 +32,13 @@ func (d *session) publish(files snapshot) error {
 			lines = fmt.Appendf(lines, "%x %s\n", f.sum, name)
 		}
 	}
-	name := filepath.Join(d.temp, embeddedFile)
-	err := os.WriteFile(name+".new", lines, 0o600)
+	return d.replaceFile(embeddedFile, lines)
+}
+
+// replaceFile atomically writes a file in the session's folder.
+func (d *session) replaceFile(base string, data []byte) error {
+	name := filepath.Join(d.temp, base)
+	err := os.WriteFile(name+".new", data, 0o600)
 	if err != nil {
 		return err
 	}

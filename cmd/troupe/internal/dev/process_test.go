@@ -31,7 +31,7 @@ func TestMain(m *testing.M) {
 	var err error
 	switch flag.Arg(0) {
 	case "command":
-		os.Exit(Run(ctx, arg, []string{"-flag"}, os.Stdout, os.Stderr))
+		os.Exit(Run(ctx, arg, []string{"-flag", "-http", "off"}, os.Stdout, os.Stderr))
 	case "session":
 		d := &session{stderr: os.Stderr}
 		err = d.runTree(ctx, exec.CommandContext(ctx, os.Args[0], "parent", arg))
