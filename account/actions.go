@@ -39,8 +39,8 @@ func (a *Accounts) updateOwn(ctx context.Context, q *request, edit func(r *recor
 // signUp creates an account, and returns the token of its first device.
 func (a *Accounts) signUp(ctx context.Context, provider string, init func(r *record)) (r *record, issued string, err error) {
 	r, err = a.create(ctx, func(r *record) error {
-		init(r)
 		issued = r.addDevice(provider)
+		init(r)
 		return nil
 	})
 	if err == nil {
@@ -92,16 +92,17 @@ func (a *Accounts) register(ctx context.Context, q *request) (_ any, err error) 
 		return nil, err
 	}
 	var issued, confirmation string
-	fill := func(r *record) {
+	fill := func(r *record, device *token) {
 		r.Name, r.Password = cmp.Or(name, r.Name), hash
 		confirmation = a.offerEmail(r, email)
+		r.bindConfirmation(confirmation, device)
 	}
 	if q.Token == "" {
-		r, issued, err = a.signUp(ctx, "", fill)
+		r, issued, err = a.signUp(ctx, "", func(r *record) { fill(r, &r.Devices[0]) })
 	} else {
 		r, err = a.updateProven(ctx, q, p, func(r *record, device *token) error {
 			device.Provider = ""
-			fill(r)
+			fill(r, device)
 			return nil
 		})
 	}
@@ -152,6 +153,14 @@ func (a *Accounts) changeName(ctx context.Context, q *request) (any, error) {
 	return respond(r, "", taken(err, nameTaken))
 }
 
+// bindConfirmation gives the token that offerEmail has returned, if any, the ID of the device that has entered the address.
+func (r *record) bindConfirmation(text string, device *token) {
+	i := findToken(r.Resets, confirmPrefix+text)
+	if i >= 0 {
+		r.Resets[i].ID = device.ID
+	}
+}
+
 // setPassword revokes all tokens, and returns the token of a new device.
 func (r *record) setPassword(hash string) string {
 	r.Password = hash
@@ -172,10 +181,13 @@ func (a *Accounts) changePassword(ctx context.Context, q *request) (any, error) 
 		return nil, err
 	}
 	var issued string
-	r, err = a.updateProven(ctx, q, p, func(r *record, _ *token) error {
+	r, err = a.updateProven(ctx, q, p, func(r *record, device *token) error {
+		// An address from another device is dropped, because a person who knew the old password may have entered it.
 		pending := r.pending()
+		keepsAddress := pending.Email != "" && (pending.ID == device.ID || !r.canSignIn())
 		issued = r.setPassword(hash)
-		if pending.Email != "" && !r.canSignIn() { // the account needs that address
+		if keepsAddress {
+			pending.ID = r.device(issued).ID
 			r.Resets = []token{pending}
 		}
 		return nil
