@@ -16,7 +16,7 @@ const scaffold = resolve("../cmd/troupe/internal/scaffold");
  */
 export async function buildArena(dir) {
   const starter = join(scaffold, "_game"), arena = join(scaffold, "_arena"), program = join(dir, "game"), overlay = join(dir, "overlay.json");
-  const Replace = Object.fromEntries(["page/account.js", "page/lib/client.js", "page/lib/protobuf.js"].map((name) => [join(arena, name), join(starter, name)]));
+  const Replace = Object.fromEntries(["page/account.js", "page/action.js", "page/ending.js", "page/lib/client.js", "page/lib/protobuf.js"].map((name) => [join(arena, name), join(starter, name)]));
   /** @type {(name: string, change: (text: string) => string) => Promise<void>} */
   const edit = async (name, change) => {
     Replace[join(arena, name)] = join(dir, basename(name));

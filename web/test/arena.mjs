@@ -9,7 +9,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buildArena, traceOwnRunner } from "./arena-setup.mjs";
-import { desktop, launch, open, overflow, phone, shoot, step, timeout } from "./browser.mjs";
+import { desktop, launch, open, overflow, phone, shoot, smallPhones, step, timeout } from "./browser.mjs";
 import { Game } from "./site.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
@@ -216,6 +216,33 @@ try {
     await second.close();
   });
 
+  await step("an ended session says why, and leaves the keys to the forms", async () => {
+    const eve = await open(browser, url, "#private", { ...phone, viewport: smallPhones.sideways });
+    const lookAtEve = async (name) => {
+      for (const [device, viewport] of Object.entries(smallPhones)) {
+        await eve.setViewportSize(viewport);
+        assert.ok(await overflow(eve) <= 0, `${name} fits the ${device} phone`);
+        await shoot(eve, `arena-${name}-${device}`);
+      }
+    };
+    await lookAtEve("lobby");
+    await eve.dblclick("#ranked"); // the second click lands on Cancel, or on nothing
+    await eve.click("#cancel");
+    await eve.press("#private:visible", "Enter");
+    await eve.waitForSelector("#floor");
+    await lookAtEve("match");
+    const second = await eve.context().newPage();
+    await second.goto(url);
+    await eve.waitForSelector("#reason:has-text('another window')");
+    await eve.locator("#form [name=name]").pressSequentially("wasd");
+    assert.equal(await eve.inputValue("#form [name=name]"), "wasd");
+    await lookAtEve("ended");
+    await eve.click("text=Play here");
+    await eve.click("#leave");
+    await eve.waitForSelector("#play");
+    await eve.context().close();
+  });
+
   await step("a ranked match has interpolated movement", async () => {
     await bob.click("#ranked");
     await bob.waitForSelector("#searching");
@@ -223,6 +250,7 @@ try {
     await ann.click("#ranked");
     await both((page) => page.waitForSelector("#floor"));
     await look("countdown");
+    await Promise.all([bob.waitForEvent("dialog").then((dialog) => dialog.dismiss()), bob.click("#leave")]);
     assert.ok(await bob.$eval("#floor", (canvas) => canvas.width === 2 * canvas.clientWidth));
     await bob.evaluate(() => { // records where Bob's page draws Ann's label
       const { fillText } = CanvasRenderingContext2D.prototype;

@@ -10,6 +10,7 @@ export const timeout = 60_000;
 
 export const desktop = { viewport: { width: 1440, height: 900 } };
 export const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true, deviceScaleFactor: 2 };
+export const smallPhones = { upright: { width: 320, height: 568 }, sideways: { width: 568, height: 320 } };
 
 // By default, an interrupt ends Node.js without the "exit" event, at which servers and browsers are stopped.
 process.on("SIGINT", () => process.exit(130));
@@ -57,11 +58,17 @@ export async function choose(page, action) {
 /** Returns how many pixels the page is wider than its window. */
 export const overflow = (page) => page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
 
-/** @type {() => Promise<import("playwright-core").Browser>} */
-export const launch = () => chromium.launch({
+/** @type {(...flags: string[]) => Promise<import("playwright-core").Browser>} */
+export const launch = (...flags) => chromium.launch({
   executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium",
-  args: ["--disable-quic", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run"],
+  args: ["--disable-quic", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run", ...flags],
 });
+
+/** Over plain HTTP, this name is no secure context, like a machine on the local network. */
+export const remoteHost = "game.test";
+
+/** Returns the flag for launch that maps remoteHost to a loopback address. @type {(ip: string) => string} */
+export const mapRemoteHost = (ip) => `--host-resolver-rules=MAP ${remoteHost} ${ip}`;
 
 /**
  * Calls test(url, browser). The url is the command line's argument, or else the first one that

@@ -29,7 +29,7 @@ async function buildGame(issuer) {
   const insert = async (file, after, code) => (await readFile(join(starter, file), "utf8")).replace(after, () => `${after}\n${code}`);
   const files = {
     "main.go": await insert("main.go", "account.Config{", config),
-    "page/index.html": await insert("page/index.html", '<summary id="invitation"></summary>', button),
+    "page/index.html": await insert("page/index.html", '<div id="guest" hidden>', button),
     "page/signin.html": html,
     "page/signin.js": script,
   };
@@ -78,7 +78,7 @@ async function throughProvider(page, button, user) {
 const server = createServer();
 await once(server.listen(0, "127.0.0.1"), "listening");
 const issuer = `http://127.0.0.1:${server.address().port}`;
-const game = new Game(await buildGame(issuer), ["-data", join(dir, "data")]), browser = await launch();
+const game = new Game(await buildGame(issuer), ["-data", join(dir, "data")], { TROUPE_DEV: "1" }), browser = await launch();
 try {
   const url = await game.url();
   serveProvider(server, issuer, url);
@@ -86,7 +86,6 @@ try {
 
   await step("a guest links the provider, and keeps the progress", async () => {
     await first.click("#dig");
-    await first.click("#invitation");
     await shoot(first, "signin-guest");
     await throughProvider(first, "#studio", "");
     await first.waitForSelector("#problem:has-text('access_denied')");
@@ -96,7 +95,6 @@ try {
   });
   await step("another guest is asked before the switch to that account", async () => {
     for (const [answer, result] of [["dismiss", "#guest"], ["accept", "#gold:text-is('1')"]]) {
-      await second.click("#invitation");
       await Promise.all([second.waitForEvent("dialog").then((dialog) => dialog[answer]()), second.waitForEvent("load"), throughProvider(second, "#studio", "ann")]);
       await second.waitForSelector(result);
     }
@@ -115,18 +113,23 @@ try {
     await throughProvider(second, "[value=email]", "ann");
     await second.goto(await game.prints(/Mail to ann@mail.test: .* (\S+#confirm=\S+)\n/));
     await second.waitForSelector("#address:text-is('ann@mail.test')");
+
+    await second.click("text=Delete your account");
+    await Promise.all([second.waitForEvent("load"), throughProvider(second, "[value=delete]", "ann")]);
+    await second.click("text=Cancel the deletion");
+    await second.waitForSelector("#gold:text-is('1')");
   });
   await step("a page without the provider offers no setting", async () => {
     await first.route("**/signin.js", (route) => route.fulfill({ contentType: "text/javascript", body: "" }));
     await first.reload();
     await first.waitForSelector("#name:text-is('Ann')");
-    assert.equal(await first.locator("#member summary:visible").count(), 0);
+    assert.equal(await first.locator("#member summary:visible, #deletion:visible").count(), 0);
     await shoot(first, "signin-member-desktop");
   });
   await step("the owner adds a password, and gets a notice", async () => {
     await second.click("text=Add a password");
     await second.fill("#addPassword [name=name]", "Ann");
-    await second.fill("#addPassword [name=password]", "correct horse");
+    await second.fill("#addPassword [name=password]", "quartz heron lantern");
     await throughProvider(second, "#addPassword button", "ann");
     await second.waitForSelector("#changePassword");
     await game.prints(/Mail to ann@mail.test: Your account has a new password/);

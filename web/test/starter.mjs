@@ -10,21 +10,22 @@ import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { desktop, launch, open, overflow, phone, shoot, step, timeout } from "./browser.mjs";
+import { desktop, launch, mapRemoteHost, open, overflow, phone, remoteHost, shoot, smallPhones, step, timeout } from "./browser.mjs";
 import { Game, mailServer, Site } from "./site.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
 
-const password = "correct horse", newPassword = "staple of batteries";
+const password = "quartz heron lantern", newPassword = "staple of batteries";
 const dir = await mkdtemp(join(tmpdir(), "starter-")), program = join(dir, "game");
 execFileSync("go", ["build", "-ldflags=-s -w", "-o", program, "."], { cwd: "../cmd/troupe/internal/scaffold/_game", stdio: "inherit" });
 
-const browser = await launch(), site = new Site(), host = await site.listen();
+const browser = await launch(mapRemoteHost("127.0.0.1")), site = new Site(), host = await site.listen();
 const smtp = await mailServer(), mailSettings = { SMTP_ADDR: `127.0.0.1:${smtp.address().port}`, SMTP_FROM: "fish@game.test" };
-const dev = new Game(program, ["-data", join(dir, "dev")]);
+const dev = new Game(program, ["-data", join(dir, "dev"), "-admin", "127.0.0.1:0"], { TROUPE_DEV: "1" });
 const dig = new Game(program, ["-data", join(dir, "dig"), "-url", `${host}/dig`], { ALLOWED_ORIGINS: await dev.url() });
 const fish = new Game(program, ["-data", join(dir, "fish"), "-url", `${host}/fish`], mailSettings);
-site.games = { dig, fish };
+const remoteURL = `${host.replace("127.0.0.1", remoteHost)}/remote`, remote = new Game(program, ["-data", join(dir, "remote"), "-url", remoteURL]);
+site.games = { dig, fish, remote };
 
 /** @type {(page: Page, id: string, text: string | number) => Promise<unknown>} */
 const shows = (page, id, text) => page.waitForSelector(`#${id}:text-is("${text}")`);
@@ -40,6 +41,31 @@ async function submit(page, action, fields = {}) {
 /** Submits a form that must ask a guest first. @type {(page: Page, answer: "accept" | "dismiss", action: string, fields: Record<string, string>) => Promise<unknown>} */
 const submitAsGuest = (page, answer, action, fields) =>
   Promise.all([page.waitForEvent("dialog").then((dialog) => dialog[answer]()), submit(page, action, fields)]);
+
+/** Performs an operator's action on the page's account. @type {(page: Page, operation: object) => Promise<{ token?: string }>} */
+async function operate(page, operation) {
+  const id = Number((await page.getByText(/^Player ID: /).textContent()).split(" ").at(-1));
+  const response = await fetch(`${await dev.prints(/^Console: +(\S+)\s/m)}accounts/act`, {
+    method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify({ id, why: "test", ...operation }),
+  });
+  assert.ok(response.ok, await response.clone().text());
+  return response.json();
+}
+
+/** Checks that the page fits each screen, and keeps screenshots. @type {(page: Page, name: string) => Promise<void>} */
+async function look(page, name) {
+  for (const [device, viewport] of Object.entries({ ...smallPhones, desktop: desktop.viewport })) {
+    await page.setViewportSize(viewport);
+    assert.ok(await overflow(page) <= 0, `${name} fits the screen ${device}`);
+    await shoot(page, `starter-${name}-${device}`);
+  }
+}
+
+/** Waits for the account screen's explanation of an ended session, and checks that no balance is shown. @type {(page: Page, text: string) => Promise<void>} */
+async function ends(page, text) {
+  await page.waitForSelector(`#account [role=alert]:visible:has-text("${text}")`);
+  assert.ok(await page.isHidden("#gold"));
+}
 
 /** Loads a game of the site, checks the player's gold, and digs once. @type {(page: Page, prefix: string, gold: number) => Promise<void>} */
 async function visit(page, prefix, gold) {
@@ -76,6 +102,8 @@ try {
       await page.goto(await link(email, "confirm"));
       await shows(page, "address", email);
 
+      await other.click("#dig");
+      await shows(other, "gold", 1);
       await submit(other, "register", { name: "Bob", password: "12345678" });
       await other.waitForSelector("#problem:has-text('password')");
       await submitAsGuest(other, "dismiss", "signin", { name, password });
@@ -108,24 +136,172 @@ try {
       await other.goto(await link(`new-${email}`, "reset"));
       await other.waitForSelector("#guest");
       await shoot(other, `starter-reset-${device}`);
-      await submitAsGuest(other, "accept", "reset", { newPassword });
+      await shows(other, "gold", 0);
+      await submit(other, "reset", { newPassword });
       await shows(other, "miners", 1);
       assert.equal(new URL(other.url()).hash, "");
       await dev.prints(new RegExp(`Mail to new-${email}: Your account has a new password`));
 
       await page.reload();
-      await page.waitForSelector("#refused");
-      await page.click("#invitation");
+      await ends(page, "signed out");
       await shoot(page, `starter-refused-${device}`);
       await page.fill("#form [name=name]", `new-${email}`);
       await page.fill("#form [name=password]", newPassword);
       await page.press("#form [name=password]", "Enter");
       await shows(page, "miners", 1);
-      await Promise.all([page.waitForEvent("load"), submit(page, "password", { password: newPassword, newPassword: password })]);
+      await submit(page, "email", { email: `last-${email}`, password: newPassword });
+      await page.waitForSelector(`#address:has-text("last-${email}")`);
+      await submit(page, "password", { password: newPassword, newPassword: password });
+      await page.waitForSelector("#notice:has-text('password is changed')");
       await shows(page, "miners", 1);
+      await page.goto(await link(`last-${email}`, "confirm"));
+      await shows(page, "address", `last-${email}`);
+
+      await page.goto(await link(`last-${email}`, "confirm"));
+      await page.waitForSelector("#problem:has-text('request a new link')");
+      await page.goto(await link(`new-${email}`, "reset"));
+      await submit(page, "reset", { newPassword });
+      await page.waitForSelector("#problem:has-text('Request a new link')");
+      await page.waitForSelector("#forgot input:focus");
+      await shoot(page, `starter-used-link-${device}`);
     });
     await Promise.all([page.close(), other.close()]);
   }
+
+  const ann = await open(browser, await dev.url(), "#dig:enabled", desktop);
+  await step("a purchase happens once, whatever the clicks, and each dig counts", async () => {
+    await ann.click("#dig", { clickCount: 60 });
+    await shows(ann, "gold", 60);
+    const hasMiners = async (miners) => {
+      await ann.waitForSelector("#hire:not([aria-disabled])");
+      await ann.evaluate(() => document.querySelector("#dig").onclick()); // its reply follows those of earlier calls
+      assert.equal(await ann.textContent("#miners"), String(miners));
+    };
+    await ann.dblclick("#hire");
+    await hasMiners(1);
+    await ann.$eval("#hire", (button) => { button.click(); button.click(); });
+    await hasMiners(2);
+    await ann.focus("#hire");
+    await ann.keyboard.down("Enter");
+    await hasMiners(3);
+    await ann.$eval("#hire", (button) => { button.disabled = false; button.focus(); button.onclick = () => { button.textContent = "repeated"; }; });
+    await ann.keyboard.down("Enter");
+    await ann.keyboard.up("Enter");
+    assert.notEqual(await ann.textContent("#hire"), "repeated");
+  });
+
+  await step("a second window ends the session, and the first one takes it back", async () => {
+    const second = await ann.context().newPage();
+    await second.goto(ann.url());
+    await ends(ann, "another window");
+    await look(ann, "replaced");
+    await ann.click("text=Play here");
+    await shows(ann, "miners", 3);
+    await second.close();
+  });
+
+  await step("a registration survives a lost request and a lost reply", async () => {
+    const fields = { name: "Ann", password };
+    await ann.route("**/account/*", (route) => route.abort());
+    await submit(ann, "register", fields);
+    await ann.waitForSelector("#problem:has-text('Check your connection')");
+    await look(ann, "offline");
+    await ann.route("**/account/register", (route) => route.fetch().then(() => route.abort()));
+    await submit(ann, "register", fields);
+    await ann.waitForSelector("#register:not([aria-disabled])");
+    await ann.unrouteAll({ behavior: "wait" });
+    await submit(ann, "register", fields);
+    await ann.waitForSelector("#notice:has-text('already registered')");
+    await shows(ann, "name", "Ann");
+    assert.equal(await ann.textContent("#problem"), "");
+  });
+
+  await step("a new browser signs in by the keyboard, without a question, and a wrong name registers nothing", async () => {
+    const fresh = await open(browser, await dev.url(), "button[value=signin]", desktop);
+    await shows(fresh, "gold", 0);
+    await look(fresh, "new");
+    await fresh.focus("#dig");
+    for (const text of ["Anne", password]) {
+      await fresh.keyboard.press("Tab");
+      await fresh.keyboard.type(text);
+    }
+    await fresh.keyboard.press("Enter");
+    await shows(fresh, "problem", "wrong name or password");
+    await fresh.waitForSelector("button[value=signin]:not([aria-disabled])");
+    await fresh.fill("#form [name=name]", "Ann");
+    await fresh.keyboard.press("Enter");
+    await shows(fresh, "miners", 3);
+    await fresh.close();
+  });
+
+  await step("a member deletes the account, and cancels that", async () => {
+    await ann.click("text=Play here");
+    await shows(ann, "miners", 3);
+    await ann.click("#deletion summary");
+    await look(ann, "deletion");
+    await Promise.all([ann.waitForEvent("load"), submit(ann, "delete", { password })]);
+    await ends(ann, "will be deleted on");
+    await look(ann, "deleted");
+    await ann.click("text=Cancel the deletion");
+    await shows(ann, "miners", 3);
+  });
+
+  await step("a banned player reads the reason, also after a reload", async () => {
+    await operate(ann, { do: "ban", reason: "<b>speed hack</b>" });
+    await ends(ann, "<b>speed hack</b>");
+    await ann.reload();
+    await ends(ann, "<b>speed hack</b>");
+    await look(ann, "banned");
+    await ann.close();
+  });
+
+  await step("a guest who is reset by the support chooses a name", async () => {
+    const guest = await open(browser, await dev.url(), "#invitation", phone);
+    await guest.click("#dig");
+    await shows(guest, "gold", 1);
+    assert.ok(await guest.isHidden("#signout"));
+    const { token } = await operate(guest, { do: "reset" });
+    const owner = await open(browser, `${await dev.url()}/#reset=${token}`, "#gold:text-is('0')", desktop);
+    await submit(owner, "reset", { newPassword });
+    await ends(guest, "signed out");
+    await owner.fill("#changeName [name=name]", "Found");
+    assert.ok(await owner.isHidden("#signout"));
+    await look(owner, "nameless");
+    await owner.fill("#changeName [name=password]", newPassword);
+    await owner.keyboard.press("Enter");
+    await owner.waitForSelector("#signout");
+    await submit(guest, "signin", { name: "Found", password: newPassword });
+    await shows(guest, "gold", 1);
+    await Promise.all([guest.close(), owner.close()]);
+  });
+
+  await step("a guest on another machine plays, deletes the account, cancels that and registers", async () => {
+    const guest = await open(browser, `${remoteURL}/`, "#invitation", { ...phone, viewport: smallPhones.sideways });
+    assert.equal(await guest.evaluate(() => isSecureContext), false);
+    await guest.tap("#dig");
+    await shows(guest, "gold", 1);
+    await Promise.all([guest.waitForEvent("load"), submit(guest, "delete")]);
+    await guest.tap("text=Cancel the deletion");
+    await shows(guest, "gold", 1);
+    await submit(guest, "register", { name: "Ann", password });
+    await shows(guest, "name", "Ann");
+    await guest.close();
+  });
+
+  await step("technical errors become texts for players", async () => {
+    const page = await open(browser, await dev.url(), "#dig:enabled", desktop);
+    const texts = await page.evaluate(async () => {
+      const { AccountError, InDoubtError, StatusError } = await import("@troupe/client");
+      const { explain } = await import("./action.js"), { describeEnding } = await import("./ending.js");
+      const errors = [
+        new Error("RAW"), new InDoubtError("RAW"), new AccountError("RAW", "", 502), new StatusError(1, 1_820_003, "leaderboard: RAW"),
+        ...[1, 9, 1000, 1001, 1004, 1005].map((code) => new StatusError(code, 0, "RAW")),
+      ];
+      return [...errors.map(explain), ...["status 403 RAW", "RangeError: RAW"].map((why) => describeEnding(why))];
+    });
+    assert.doesNotMatch(texts.join("\n"), /RAW/);
+    await page.close();
+  });
 
   const page = await open(browser, `${host}/dig/`, "#guest", desktop);
   await step("two servers on one host keep their own guests, also from the legacy key", async () => {
@@ -214,6 +390,6 @@ try {
   await browser.close();
   site.server.close();
   smtp.close();
-  await Promise.all([dev, dig, fish].map((game) => game.stop()));
+  await Promise.all([dev, dig, fish, remote].map((game) => game.stop()));
   await rm(dir, { recursive: true, force: true });
 }

@@ -98,7 +98,7 @@ try {
   await step("a blast and a donation change the gold", async () => {
     await bob.click("text=Blast for 5 gold");
     await bob.waitForSelector("#gold:text-is('53')");
-    await ann.click("text=Donate 5 gold");
+    await ann.dblclick("text=Donate 5 gold");
     await ann.waitForSelector("text=The castle has 105 gold");
     await ann.waitForSelector("#gold:text-is('45')");
     await shoot(ann, "tutorial-phone");

@@ -84,7 +84,7 @@ func TestWrite(t *testing.T) {
 
 func TestArenaSharesTheStarter(t *testing.T) {
 	starter, arena := written(t, false), written(t, true)
-	for _, name := range []string{"Dockerfile", ".gitignore", "mail.go", "cmd/bots/main.go", "page/account.js", "page/lib/client.js"} {
+	for _, name := range []string{"Dockerfile", ".gitignore", "mail.go", "cmd/bots/main.go", "page/account.js", "page/action.js", "page/ending.js", "page/lib/client.js"} {
 		if arena[name] == "" || arena[name] != starter[name] {
 			t.Errorf("%s differs from the starter's", name)
 		}

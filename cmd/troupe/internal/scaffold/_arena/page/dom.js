@@ -2,6 +2,8 @@
 
 // Helpers for both screens.
 
+import { explain } from "./action.js";
+
 /** @type {(id: string) => HTMLElement} */
 export const $ = (id) => document.getElementById(id);
 
@@ -22,7 +24,7 @@ export function toast(text) {
 }
 
 /** Shows the error of a call. @type {(call: Promise<unknown>) => Promise<unknown>} */
-export const report = (call) => call.catch((err) => toast(err.message));
+export const report = (call) => call.catch((err) => toast(explain(err)));
 
 /** Copies a link to this page, such as #party=CODE. @type {(action: string, value: string) => Promise<void>} */
 export async function copyLink(action, value) {

@@ -2,6 +2,7 @@
 
 // The screen between matches: the search, the party and the leaderboard.
 
+import { once } from "./action.js";
 import { $, copyLink, element, report } from "./dom.js";
 import { me, play, player } from "./session.js";
 
@@ -30,7 +31,7 @@ export function drawLobby() {
 function friendRow({ id, name, self, present, busy }, leading) {
   const status = !present ? "away" : busy ? "busy" : "ready";
   const row = element("li", status, element("i", "dot"), element("span", "who", name), element("small", "", self ? "you" : status));
-  if (leading && !self) row.append(Object.assign(element("button", "link", "Remove"), { onclick: () => report(player.removeFromParty(id)) }));
+  if (leading && !self) row.append(Object.assign(element("button", "link", "Remove"), { onclick: once(() => report(player.removeFromParty(id))) }));
   return row;
 }
 
@@ -40,19 +41,20 @@ export function loadTop() {
 }
 
 $("nickname").onchange = () => report(player.rename($("nickname").value.trim())).then(drawLobby);
-$("play").onclick = () => report(play());
-$("ranked").onclick = () => report(player.playRanked());
-$("private").onclick = () => report(player.playPrivate());
-$("cancel").onclick = () => report(player.leave());
-$("createParty").onclick = () => report(player.createParty());
-$("leaveParty").onclick = () => report(player.leaveParty());
+$("play").onclick = once(() => report(play()));
+$("ranked").onclick = once(() => report(player.playRanked()));
+$("private").onclick = once(() => report(player.playPrivate()));
+$("cancel").onclick = once(() => report(player.leave()));
+$("createParty").onclick = once(() => report(player.createParty()));
+$("leaveParty").onclick = once(() => report(player.leaveParty()));
 $("invite").onclick = () => copyLink("party", me.state.at.party.code);
+const joinParty = once(() => report(player.joinParty($("joinCode").value).then(() => $("join").reset())));
 $("join").onsubmit = (event) => {
   event.preventDefault();
-  report(player.joinParty($("joinCode").value).then(() => $("join").reset()));
+  joinParty(event);
 };
 // The windows of a browser share one account, except those with ?guest; see account.js.
-$("second").onclick = () => {
+$("second").onclick = once(async () => {
   const { code } = me.state.at.party;
   open(code ? `?guest#party=${code}` : "?guest", "_blank", "noopener,width=480,height=860");
-};
+});

@@ -2,6 +2,7 @@
 
 // The screen of a match: the clock, the scoreboard and the result.
 
+import { once } from "./action.js";
 import { $, copyLink, element, report } from "./dom.js";
 import { COLORS } from "./floor.js";
 import { Status } from "./game.js";
@@ -63,8 +64,12 @@ function verdict(lines, paid) {
 const signed = (n) => (n < 0 ? `−${-n}` : `+${n}`);
 
 $("share").onclick = () => copyLink("watch", me.state.at.room);
-$("leave").onclick = $("leavePaused").onclick = $("back").onclick = () => report(player.leave());
-$("again").onclick = () => {
-  if (match.state.endless) report(play());
-  else report(match.state.room.mode === "ranked" ? player.playRanked() : player.playPrivate());
-};
+$("leavePaused").onclick = $("back").onclick = once(() => report(player.leave()));
+$("leave").onclick = once(async () => {
+  const losesRating = me.state.at.playing && match.state.room.mode === "ranked";
+  if (!losesRating || confirm("Give up, and lose this ranked match?")) await report(player.leave());
+});
+$("again").onclick = once(() => {
+  if (match.state.endless) return report(play());
+  return report(match.state.room.mode === "ranked" ? player.playRanked() : player.playPrivate());
+});

@@ -3,13 +3,16 @@
 // The connection to the server, and the state that it synchronizes.
 
 import { Client, InDoubtError, Views } from "@troupe/client";
-import { account, showAccount } from "./account.js";
+import { account, progress, showSession } from "./account.js";
 import { $ } from "./dom.js";
 import { ArenaClient, ArenaDataView, PlayerClient, PlayerDataView, RunnerSpace } from "./game.js";
 
 /** Mirror PlayerData, ArenaData and ArenaData.Runners of the server. */
 export const me = new PlayerDataView(), match = new ArenaDataView(), runners = new RunnerSpace();
 const views = new Views(me, match, runners);
+
+const FIRST_RATING = 1000; // see OnActivate in game/player.go
+progress.isEmpty = () => me.shown && Number(me.state.gold) === 0 && me.state.rating === FIRST_RATING;
 
 /** Reports whether match has the player's current arena. The two states arrive separately. @type {() => boolean} */
 export const joined = () => match.shown && match.state.room.key === me.state.at.room;
@@ -23,18 +26,13 @@ export const player = new PlayerClient(client), arena = new ArenaClient(client);
 export const play = () => player.play().catch((err) => (err instanceof InDoubtError ? player.play() : Promise.reject(err)));
 
 /** @param {import("@troupe/client").State} event */
-function showConnection({ state, why }) {
-  const banner = $("connection");
+function showConnection(event) {
   // In a deploy, "reload" follows "disconnected" at once, and the client is offline until "connected".
-  banner.hidden = ["connected", "resumed", "lossy"].includes(state);
-  banner.textContent = "Reconnecting…";
-  if (state === "ended") {
-    banner.replaceChildren(`Session ended (${why}). `, link("Play here", location.pathname + location.search), " or ", link("as a second player", "?guest"));
-    $("match").hidden = true;
-    Object.assign($("lobby"), { hidden: false, className: "offline" }); // it has the form for signing in
+  $("connection").hidden = !["disconnected", "reload"].includes(event.state);
+  $("connection").textContent = "Reconnecting…";
+  if (event.state === "ended") {
+    $("match").hidden = $("paused").hidden = true;
+    Object.assign($("lobby"), { hidden: false, className: "offline" }); // its account screen says why
   }
-  if (state === "connected" || state === "ended") showAccount();
+  showSession(event);
 }
-
-/** @type {(text: string, href: string) => HTMLAnchorElement} */
-const link = (text, href) => Object.assign(document.createElement("a"), { text, href });

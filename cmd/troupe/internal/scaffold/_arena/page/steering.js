@@ -20,7 +20,8 @@ let dragged = [0, 0];
 export const movement = {
   tick: 1000 / TICKS_PER_SECOND,
   read() {
-    const stopped = match.state.countdown > 0 || match.state.room.over || me.state.at.paused || !$("connection").hidden;
+    const offline = !$("connection").hidden || $("match").hidden;
+    const stopped = match.state.countdown > 0 || match.state.room.over || me.state.at.paused || offline;
     const direction = [...pressed].reduce(([x, y], key) => [x + KEYS[key][0], y + KEYS[key][1]], dragged);
     return stopped || Math.hypot(...direction) === 0 ? undefined : direction;
   },
@@ -38,7 +39,7 @@ function release() {
 
 addEventListener("keydown", (event) => {
   const shortcut = event.ctrlKey || event.metaKey || event.altKey;
-  if (!KEYS[event.code] || shortcut || !me.state.at.playing) return;
+  if (!KEYS[event.code] || shortcut || !me.state.at.playing || $("match").hidden) return;
   event.preventDefault();
   pressed.add(event.code);
 });

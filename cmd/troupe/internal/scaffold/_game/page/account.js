@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: MIT
 
+// The account screen. The value of a form's button names the action that it performs.
+
 import { Account } from "@troupe/client";
+import { explain, NO_RESPONSE, once, PlayerError } from "./action.js";
+import { describeEnding } from "./ending.js";
+
+/** @typedef {import("@troupe/client").AccountInfo} AccountInfo */
 
 /** @type {(id: string) => HTMLElement} */
 const $ = (id) => document.getElementById(id);
@@ -21,8 +27,14 @@ export const account = new Account({
  */
 export const providers = {};
 
+/** The game sets isEmpty. A guest who has nothing to lose switches accounts without a question. */
+export const progress = { isEmpty: () => false };
+
 /** The provider that proves a change, if the account has no password. @type {string | undefined} */
 let proofProvider;
+
+/** Why the session has ended. @type {string | undefined} */
+let ending;
 
 /** @type {(notice: string, problem?: string) => void} */
 function report(notice, problem = "") {
@@ -32,12 +44,12 @@ function report(notice, problem = "") {
 }
 
 /** @type {(err: Error) => void} */
-export const showProblem = (err) => report("", err.message);
+export const showProblem = (err) => report("", explain(err));
 
 /**
  * Returns the account, or undefined if the server refuses the token. Never erase that token: it is a
  * guest's only credential, and the server may be running on the wrong database.
- * @returns {Promise<import("@troupe/client").AccountInfo | undefined>}
+ * @returns {Promise<AccountInfo | undefined>}
  */
 export function loadAccount() {
   return account.do("info").catch((err) => { if (err.code !== "token") throw err; });
@@ -46,38 +58,63 @@ export function loadAccount() {
 /** @type {() => Promise<boolean>} whether the server has the settings for mail */
 const canMail = async () => (await fetch("can-mail")).json();
 
-/** @type {(info?: import("@troupe/client").AccountInfo) => Promise<string>} */
+/** Call this with each state of the client. @param {import("@troupe/client").State} event */
+export function showSession({ state, why }) {
+  if (!["connected", "resumed", "ended"].includes(state)) return;
+  if (state === "ended") ending = why;
+  if ($("problem").textContent === NO_RESPONSE) report("");
+  showAccount();
+}
+
+/** Shows who is playing. After a failure, the next connection repeats it. */
+async function showAccount() {
+  let info;
+  try {
+    info = await loadAccount();
+    $("ended").hidden = ending === undefined || !info;
+    showForms(info);
+    $("address").textContent = await describeAddress(info);
+  } catch (err) {
+    console.warn(err);
+    $("ended").hidden = ending === undefined;
+  }
+  $("reason").textContent = $("ended").hidden ? "" : describeEnding(ending, info);
+  $("undelete").hidden = !info?.eraseAt;
+  $("resume").hidden = Boolean(info?.eraseAt || info?.ban);
+}
+
+/** Shows the forms that the player can use. @param {AccountInfo} [info] */
+function showForms(info) {
+  const { guest, name, email, hasPassword, eraseAt, providers: linked = [], characters = [] } = info ?? {};
+  const member = guest === false, refused = !info && account.token !== "";
+  const needsName = member && !name && !email && linked.length === 0; // a former guest, after a reset by the support
+  proofProvider = hasPassword ? undefined : linked.find((provider) => Object.hasOwn(providers, provider));
+  const canProve = hasPassword || proofProvider !== undefined;
+
+  $("refused").hidden = !refused;
+  $("guest").hidden = member;
+  $("invitation").hidden = !guest;
+  $("registration").hidden = refused;
+  $("member").hidden = !member;
+  $("name").textContent = name ?? (linked.length > 0 ? `Signed in with ${linked.join(", ")}` : "");
+  $("player").textContent = characters.length > 0 ? `Player ID: ${characters[0].exactPlayer ?? characters[0].player}` : "";
+  $("signout").hidden = needsName;
+  $("changeEmail").hidden = $("changeName").hidden = !canProve;
+  $("nameTitle").textContent = needsName ? "Choose a name, so that you can sign in again" : "Change your name";
+  $("changeName").classList.toggle("prompt", needsName);
+  $("changeName").open ||= needsName;
+  $("addPassword").hidden = !canProve || hasPassword;
+  $("changePassword").hidden = !hasPassword;
+  $("forgot").hidden = member && !email && !$("forgot").open;
+  $("deletion").hidden = !(guest || canProve) || Boolean(eraseAt);
+  for (const input of $("account").querySelectorAll(".proven [autocomplete=current-password]")) input.hidden = input.disabled = !hasPassword;
+}
+
+/** @type {(info?: AccountInfo) => Promise<string>} */
 async function describeAddress(info) {
   if (!info?.pendingEmail) return info?.email ?? (info?.hasPassword ? "Without an e-mail address, you cannot reset your password." : "");
   return await canMail() ? `To confirm ${info.pendingEmail}, open the link in our mail, or request a new link.`
     : `This server cannot send mail, so ${info.pendingEmail} is not confirmed, and you cannot reset your password.`;
-}
-
-/** Shows the settings that the player can change here. @param {import("@troupe/client").AccountInfo} info */
-function showSettings(info) {
-  proofProvider = info.hasPassword ? undefined : info.providers.find((name) => Object.hasOwn(providers, name));
-  for (const setting of $("member").querySelectorAll("details")) setting.hidden = !info.hasPassword && !proofProvider;
-  for (const input of $("member").querySelectorAll("[autocomplete=current-password]")) input.hidden = input.disabled = !info.hasPassword;
-  $(info.hasPassword ? "addPassword" : "changePassword").hidden = true;
-}
-
-/** Shows who is playing. */
-export function showAccount() {
-  loadAccount().then(async (info) => {
-    const member = info !== undefined && !info.guest, refused = !info && account.token !== "";
-    $("member").hidden = !member;
-    $("guest").hidden = member;
-    $("refused").hidden = !refused;
-    $("register").hidden = $("email").hidden = refused;
-    $("register").type = refused ? "button" : "submit"; // Enter presses the first submit button, even a hidden one
-    $("invitation").textContent = info ? "Playing as a guest. Register to keep your progress." : "Sign in";
-    $("warning").hidden = !info;
-    $("name").textContent = info?.name ?? (info?.providers.length ? `Signed in with ${info.providers.join(", ")}` : "");
-    const character = info?.characters[0];
-    $("player").textContent = character ? `Player ID: ${character.exactPlayer ?? character.player}` : "";
-    if (info) showSettings(info);
-    $("address").textContent = await describeAddress(info);
-  }).catch(showProblem);
 }
 
 /** @type {(action: string) => string | undefined} the token of a link from mail.go, such as #reset=TOKEN */
@@ -85,65 +122,104 @@ const linkToken = (action) => new URLSearchParams(location.hash.slice(1)).get(ac
 
 /** @type {Record<string, string>} */
 const notices = {
+  register: "Your account is registered.",
   forgot: "If that account has a confirmed address, a link is on its way.",
   confirm: "Your address is confirmed.",
-  name: "Your name is changed.",
+  name: "Your name is saved.",
+  password: "Your password is changed, and your other devices are signed out.",
+  reset: "Your new password is set.",
+  undelete: "Your account will not be deleted.",
 };
 
-/**
- * Performs an action, and returns false if the player has canceled it.
- * @type {(action: string, fields?: Record<string, string>) => Promise<boolean>}
- */
+/** Performs an action, and returns its notice. @type {(action: string, fields: Record<string, string>) => Promise<string | undefined>} */
 async function perform(action, fields) {
+  if (["forgot", "email"].includes(action) && !await canMail()) throw new PlayerError("This server cannot send mail. Contact the game's support.");
+  const ticket = linkToken(action);
+  try {
+    await account.do(action, { ...fields, ticket });
+  } catch (err) {
+    if (ticket && err.code === "ticket") throw refuseLink(action);
+    const isReplyLost = action === "register" && (await loadAccount())?.hasPassword;
+    if (!isReplyLost) throw err;
+    if (err.code === "registered") return "Your account is already registered, with the name and password of your first attempt.";
+  }
+  if (ticket) closeLink();
+  return notices[action];
+}
+
+/** @type {(action: string) => Promise<boolean>} whether the player accepts what the action loses */
+async function acceptsLoss(action) {
+  const switches = ["signin", "reset", "guest"].includes(action), isEmpty = ending === undefined && progress.isEmpty();
+  if (!switches || isEmpty || !(await loadAccount())?.guest) return true;
+  return confirm("You are playing as a guest. Switch accounts, and lose the guest's progress?");
+}
+
+/** @type {(form: HTMLFormElement, action: string, proof?: Record<string, string>) => Promise<void>} */
+async function submit(form, action, proof) {
   report("");
-  if (["forgot", "email"].includes(action) && !await canMail()) throw new Error("This server cannot send mail. Contact the game's support.");
-  const switches = ["signin", "reset", "guest"].includes(action), ticket = linkToken(action);
-  if (switches && (await loadAccount())?.guest && !confirm("You are playing as a guest. Switch accounts, and lose the guest's progress?")) return false;
-  await account.do(action, { ...fields, ticket });
-  if (ticket) {
-    history.replaceState(null, "", location.pathname + location.search);
-    followLink();
-  }
-  if (switches || action === "password" || action === "signout") {
-    location.reload(); // the session belongs to the previous token
+  const fields = { ...Object.fromEntries(new FormData(form)), ...proof };
+  if (!await acceptsLoss(action)) return;
+  const notice = await perform(action, fields);
+  form.reset();
+  const keepsSession = ["forgot", "confirm", "name", "email"].includes(action) || (action === "register" && ending === undefined);
+  if (keepsSession) {
+    await showAccount();
+    report(notice ?? "");
   } else {
-    report(notices[action] ?? "");
-    showAccount();
+    history.replaceState({ notice }, ""); // the next page shows it
+    $("account").inert = true;
+    location.reload();
   }
-  return true;
+}
+
+/** Returns the fields of a provider's proof, if the form needs them. @type {(form: HTMLFormElement) => Promise<Record<string, string> | undefined>} */
+async function askForProof(form) {
+  if (!proofProvider || !form.closest(".proven")) return;
+  const { ticket, nonce } = await providers[proofProvider]();
+  return { proofProvider, proofTicket: ticket, proofNonce: nonce };
 }
 
 /** @param {string} id */
 function openForm(id) {
-  $(id).hidden = false;
-  $(id).querySelector("input").focus();
+  Object.assign($(id), { hidden: false, open: true }).querySelector("input").focus();
 }
 
 function followLink() {
   $("reset").hidden = $("confirmation").hidden = true;
   if (linkToken("reset")) openForm("reset");
   if (!linkToken("confirm")) return;
-  perform("confirm").catch((err) => {
+  submit($("confirmation"), "confirm").catch((err) => {
     if (err.code === "proof") openForm("confirmation"); // this browser is not signed in to that account
     else showProblem(err);
   });
 }
 
-/** The value of the button names the action. @type {(form: HTMLFormElement, button: HTMLButtonElement) => Promise<void>} */
-async function submit(form, button) {
-  const fields = Object.fromEntries(new FormData(form));
-  if (proofProvider && form.closest("[name=setting]")) {
-    const { ticket, nonce } = await providers[proofProvider](); // the button stays enabled, because the player may never finish
-    Object.assign(fields, { proofProvider, proofTicket: ticket, proofNonce: nonce });
-  }
-  button.disabled = true;
-  const done = await perform(button.value, fields).finally(() => { button.disabled = false; });
-  if (done) form.reset();
+function closeLink() {
+  history.replaceState(null, "", location.pathname + location.search);
+  followLink();
+}
+
+/** Leads the player from a used or expired link to a new one. @type {(action: string) => PlayerError} */
+function refuseLink(action) {
+  closeLink();
+  if (action === "reset") openForm("forgot");
+  const nextStep = action === "reset" ? "Request a new link here, or from the game's support."
+    : "If your address is not confirmed yet, sign in, and request a new link under “Add or change your e-mail address”.";
+  return new PlayerError(`This link is used or has expired. ${nextStep}`);
 }
 
 $("account").onsubmit = (event) => {
   event.preventDefault();
-  submit(event.target, event.submitter).catch(showProblem);
+  const { target: form, submitter: button } = event;
+  // The action is not pending during the proof, because the player may never finish that.
+  askForProof(form).then((proof) => once(() => submit(form, button.value, proof))(event)).catch(showProblem);
 };
+// The first click of a double click can bring another form under the pointer.
+$("account").onclick = (event) => { if (event.detail > 1 && event.target.matches("button")) event.preventDefault(); };
+$("resume").onclick = () => location.reload();
 globalThis.onhashchange = followLink;
+if (history.state?.notice) {
+  report(history.state.notice);
+  history.replaceState(null, "");
+}
 followLink();

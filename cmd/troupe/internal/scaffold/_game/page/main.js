@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 
 import { Client, Views } from "@troupe/client";
-import { account, showAccount } from "./account.js";
+import { account, progress, showSession } from "./account.js";
+import { explain, once } from "./action.js";
 import { PlayerClient, PlayerDataView } from "./game.js";
 
 const $ = (id) => document.getElementById(id);
@@ -13,28 +14,33 @@ let online = false;
 const client = new Client({
   login: account.login,
   onPush: (push) => views.take(push),
-  onState: ({ state, why }) => {
-    online = state !== "disconnected" && state !== "ended";
-    $("status").textContent = online ? "" : state === "ended" ? `Session ended (${why}). Reload to play here.` : "Reconnecting…";
-    if (state === "connected" || state === "ended") showAccount();
+  onState: (event) => {
+    online = ["connected", "resumed", "lossy"].includes(event.state);
+    $("status").textContent = online ? "" : "Reconnecting…";
+    $("game").hidden = event.state === "ended"; // the account screen says why
+    showSession(event);
     draw();
   },
 });
 const player = new PlayerClient(client);
 
 function draw() {
-  const { gold, miners, price } = data.state;
-  $("gold").textContent = gold.toLocaleString();
-  $("miners").textContent = miners;
-  $("price").textContent = data.shown ? price : "…";
+  for (const field of ["gold", "miners", "price"]) $(field).textContent = data.shown ? data.state[field].toLocaleString() : "…";
   $("dig").disabled = !online;
-  $("hire").disabled = !online || !data.shown || gold < price;
+  $("hire").disabled = !online || !data.shown || data.state.gold < data.state.price;
 }
 data.subscribe(draw);
 
-/** Shows the error of a call, or clears the previous one. */
-function report(call) {
-  call.then(() => "", (err) => err.message).then((text) => { if (online) $("status").textContent = text; });
+/** Each field except the price counts as progress, including those that you add. */
+progress.isEmpty = () => {
+  const amounts = Object.values({ ...data.state, price: 0 }).map((value) => value?.size ?? value?.length ?? value);
+  return online && data.shown && !amounts.some(Boolean);
+};
+
+/** Shows the error of a call, or clears the previous one. @type {(call: Promise<unknown>) => Promise<void>} */
+async function report(call) {
+  const text = await call.then(() => "", explain);
+  if (online) $("status").textContent = text;
 }
-$("dig").onclick = () => report(player.dig());
-$("hire").onclick = () => report(player.hire());
+$("dig").onclick = () => report(player.dig()); // each click counts
+$("hire").onclick = once(() => report(player.hire()));
