@@ -264,7 +264,7 @@ try {
     const owner = await open(browser, `${await dev.url()}/#reset=${token}`, "#gold:text-is('0')", desktop);
     await submit(owner, "reset", { newPassword });
     await ends(guest, "signed out");
-    await owner.fill("#changeName [name=name]", "Found");
+    await owner.fill("#changeName [name=name]:focus", "Found");
     assert.ok(await owner.isHidden("#signout"));
     await look(owner, "nameless");
     await owner.fill("#changeName [name=password]", newPassword);

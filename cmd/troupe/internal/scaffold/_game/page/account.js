@@ -102,7 +102,7 @@ function showForms(info) {
   $("changeEmail").hidden = $("changeName").hidden = !canProve;
   $("nameTitle").textContent = needsName ? "Choose a name, so that you can sign in again" : "Change your name";
   $("changeName").classList.toggle("prompt", needsName);
-  $("changeName").open ||= needsName;
+  if (needsName && !$("changeName").open) openForm("changeName");
   $("addPassword").hidden = !canProve || hasPassword;
   $("changePassword").hidden = !hasPassword;
   $("forgot").hidden = member && !email && !$("forgot").open;
@@ -216,6 +216,7 @@ $("account").onsubmit = (event) => {
 };
 // The first click of a double click can bring another form under the pointer.
 $("account").onclick = (event) => { if (event.detail > 1 && event.target.matches("button")) event.preventDefault(); };
+$("messages").onclick = () => report(""); // on a small screen, a message covers other parts
 $("resume").onclick = () => location.reload();
 globalThis.onhashchange = followLink;
 if (history.state?.notice) {
