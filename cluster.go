@@ -20,7 +20,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -159,8 +158,9 @@ func (k *kind) warnUnencodable() {
 	}
 }
 
-// start joins the cluster: it returns when the node has a session.
-func (cl *cluster) start(ctx context.Context) error {
+// start joins the cluster: it returns when the node has a session. It calls accepted when the cluster has
+// accepted the node, before the node hosts an actor.
+func (cl *cluster) start(ctx context.Context, accepted func(context.Context) error) error {
 	if _, ok := ctx.Deadline(); !ok {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, cl.cfg.StartTimeout)
@@ -182,6 +182,9 @@ func (cl *cluster) start(ctx context.Context) error {
 	if err := cl.checkTerms(); err != nil {
 		return err
 	}
+	if err := accepted(ctx); err != nil {
+		return err
+	}
 	for _, l := range ids {
 		cl.wg.Go(l.run)
 	}
@@ -190,7 +193,6 @@ func (cl *cluster) start(ctx context.Context) error {
 	cl.wg.Go(cl.claims.run)
 	cl.wg.Go(cl.releases.run)
 	cl.wg.Go(cl.runShards)
-	cl.wg.Go(cl.noteShards)
 	cl.wg.Go(cl.topics.run)
 	cl.wg.Go(cl.runRebalance)
 	cl.wg.Go(cl.runSweep)
@@ -695,42 +697,4 @@ func (cl *cluster) checkTerms() error {
 		}
 	}
 	return nil
-}
-
-// shardsPrefix begins the keys that record the shard count of each stub. They reveal a change after
-// a restart of all nodes, when there is no earlier member to compare with. A key is
-// "shards/<node>/<kind>", because a node may write only its own keys; see authorizeKey.
-const shardsPrefix = "shards/"
-
-// shardsNote is the value of such a key: the shard count, and a sequence number of its changes.
-type shardsNote struct{ shards, change int }
-
-// noteShards records the shard count of each stub, and logs a warning if it has changed.
-func (cl *cluster) noteShards() {
-	last := make(map[string]shardsNote)
-	for _, kv := range cl.meta.List(shardsPrefix) {
-		_, kind, _ := strings.Cut(strings.TrimPrefix(kv.Key, shardsPrefix), "/")
-		var n shardsNote
-		if _, err := fmt.Sscan(string(kv.Value), &n.shards, &n.change); err == nil && n.change > last[kind].change {
-			last[kind] = n
-		}
-	}
-	for _, k := range cl.node.sortedKinds() {
-		before := last[k.name]
-		if k.class != classStub || before.shards == k.shards {
-			continue
-		}
-		if before.change > 0 {
-			cl.log.Warn("troupe: shard count changed, keys now map to other shards; "+
-				"restore the previous count if the kind stores state",
-				"kind", k.name, "before", before.shards, "now", k.shards)
-		}
-		ctx, cancel := context.WithTimeout(cl.ctx, cl.node.cfg.CallTimeout)
-		_, err := cl.session.Load().Put(ctx, shardsPrefix+cl.node.name+"/"+k.name, fmt.Append(nil, k.shards, before.change+1), false)
-		cancel()
-		if err != nil {
-			// the next start tries again
-			cl.log.Debug("troupe: failed to record the shard count", "kind", k.name, "err", err)
-		}
-	}
 }

@@ -203,6 +203,7 @@ func (n *Node) Register(kinds ...Kind) error {
 // progress.
 //
 // Start fails if an *orm.DB that was passed to Provide belongs to another cluster; see docs/incidents/recovery.md.
+// It also fails if this build would serve zeros in place of stored values; see docs/reference/migration.md.
 // A standalone node waits while another standalone node uses that database; see docs/reference/standalone.md.
 func (n *Node) Start(ctx context.Context) error {
 	starting, cancel := context.WithCancel(ctx)
@@ -231,18 +232,24 @@ func (n *Node) startLocked(ctx context.Context) (err error) {
 	if err := checkOutboxes(n); err != nil {
 		return err
 	}
+	recordSchemas, err := n.checkSchemas(ctx)
+	if err != nil {
+		return err
+	}
 	n.findDatabases()
 	n.findSavers()
 	if n.cluster != nil {
 		err = n.cluster.addKinds()
 	} else if err := n.acquireDatabases(ctx); err != nil {
 		return err
+	} else if err := recordSchemas(ctx); err != nil {
+		return err
 	}
 	n.state.Store(nodeRunning)
 	n.calls.Start()
 	n.timers.start()
 	if err == nil && n.cluster != nil {
-		err = n.cluster.start(ctx)
+		err = n.cluster.start(ctx, recordSchemas)
 	}
 	if err != nil {
 		return err

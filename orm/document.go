@@ -85,11 +85,7 @@ func (d *docCore) Load(ctx context.Context, owner Owner, goType reflect.Type, da
 	if err := db.checkShared(owner, key); err != nil {
 		return err
 	}
-	if err := d.LoadKey(ctx, owner, key, goType, data); err != nil || d.doc.exists {
-		return err
-	}
-	db.watchRenamed(d.doc.typ, owner)
-	return nil
+	return d.LoadKey(ctx, owner, key, goType, data)
 }
 
 // LoadKey is Load with an explicit key, for owners that have several documents of one type.
