@@ -110,3 +110,19 @@ func TestStrangerCannotBlockMailbox(t *testing.T) {
 		require.Len(t, mail.take(annMail), 5, "forged claims do not lift the limit")
 	})
 }
+
+func TestStrangerCannotBlockReset(t *testing.T) {
+	cfg, mail := withMail(false)
+	runWithoutAddresses(t, cfg, func(t *testing.T, w *world) {
+		w.register("ann")
+		for range 3 {
+			for range 10 {
+				w.from(1, "forgot", named("ann"))
+			}
+			require.Equal(t, 200, w.from(2, "forgot", named("ann")).Status)
+			tokens := mail.take(annMail)
+			require.Len(t, tokens, 3)
+			w.must("reset", fields{"ticket": tokens[0], "newPassword": password})
+		}
+	})
+}

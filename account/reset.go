@@ -24,10 +24,7 @@ func (a *Accounts) forgot(ctx context.Context, q *request) (_ any, err error) {
 	if err := attempt.fromAddress(ctx, "forgot", 30); err != nil {
 		return nil, err
 	}
-	// If strangers use these up, the owner has received their tokens, which are still valid.
-	if err := attempt.take(ctx, "forgot "+lookupKey(name), maxResets, resetLifetime/maxResets); err != nil {
-		return nil, err
-	}
+	// A limit per name would let a stranger refuse the owner. addReset bounds the mails instead.
 	return response{}, a.deliver(func(ctx context.Context) { a.sendReset(ctx, name) })
 }
 
