@@ -117,8 +117,9 @@ func (a *Accounts) changeEmail(ctx context.Context, q *request) (_ any, err erro
 		return nil, err
 	}
 	var confirmation string
-	r, err = a.updateProven(ctx, q, p, func(r *record, _ *token) error {
+	r, err = a.updateProven(ctx, q, p, func(r *record, device *token) error {
 		confirmation = a.offerEmail(r, email)
+		r.bindConfirmation(confirmation, device)
 		return nil
 	})
 	if err != nil {
