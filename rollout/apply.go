@@ -89,6 +89,9 @@ func (s *Set) Apply(ctx context.Context, files map[string][]byte, why string, op
 	if err == nil {
 		err = checkFiles(files)
 	}
+	if err == nil && s.checkNew != nil {
+		err = s.checkNew(files)
+	}
 	if err == nil && s.hooks.whole && (q.Share > 0 || len(q.Only) > 0) {
 		err = fmt.Errorf("%w: set %s has one version per node and does not support Share or Only", ErrConfig, s.name)
 	}

@@ -20,6 +20,8 @@ type privateHolder = private.Holder[private.Set]
 // privateSet implements private.Set.
 type privateSet struct{ set *Set }
 
+func (p privateSet) CheckNew(check func(files map[string][]byte) error) { p.set.checkNew = check }
+
 func (p privateSet) AddBaseline(ctx context.Context, id string) error {
 	if id == "" || len(id) > idDigits {
 		return fmt.Errorf("%w: %.40q is not the ID of a version", ErrConfig, id)

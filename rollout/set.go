@@ -48,6 +48,8 @@ type Set struct {
 	hooks hooks
 	db    *orm.DB // nil: none
 
+	checkNew func(files map[string][]byte) error // nil, or see private.Set
+
 	plan atomic.Pointer[plan]
 	poke chan struct{} // wakes run after a change notification
 	// delegated has a version that the coordinator wants to roll back, once Check allows it.

@@ -6,10 +6,12 @@
 package table
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/troupe-go/troupe/internal/tablefile"
+	"github.com/troupe-go/troupe/rollout"
 	"github.com/troupe-go/troupe/table/report"
 )
 
@@ -62,6 +64,19 @@ func migrated(files map[string][]byte) map[string][]byte {
 		}
 	}
 	return files
+}
+
+// refuseUnconverted keeps files that bypass Set.Plan away from the migration, which would guess their encoding.
+func refuseUnconverted(files map[string][]byte) error {
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		if !tablefile.IsText(name) {
+			continue
+		}
+		if _, p := tablefile.Convert(files[name], nil); p != nil {
+			return fmt.Errorf("%w: %w", rollout.ErrRefused, tablefile.InFile(name, p))
+		}
+	}
+	return nil
 }
 
 // isUndecodable reports whether a file has the name of a text file, but other content.

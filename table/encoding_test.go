@@ -76,6 +76,10 @@ func TestStoredVersionOutlivesTheNamedEncoding(t *testing.T) {
 
 		czech, stop := serve[inCzech](t, store, builtIn)
 		applyAtOnce(t, czech, upload("T.csv", "P\xf8ilba"))
+		files := map[string][]byte{"T.csv": []byte(fileWith("P\xf8ilba")), "U.csv": []byte("ID,V")}
+		err := czech.Rollout().Apply(t.Context(), files, "without a plan", rollout.AtOnce())
+		require.ErrorIs(t, err, rollout.ErrRefused)
+		require.ErrorContains(t, err, "T.csv: line 2 is not UTF-8")
 		stop()
 
 		chinese, stop := serve[inGBK](t, store, builtIn)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/rollout"
 )
 
@@ -109,6 +110,7 @@ func (s *Set[T]) Join(node *troupe.Node) error {
 		s.node = nil
 		return err
 	}
+	private.Of(set).CheckNew(refuseUnconverted)
 	s.rollout = set
 	troupe.Provide(node, s)
 	s.logDoubts(node, s.builtIn)
@@ -189,7 +191,7 @@ func (s *Set[T]) Active() *T { return s.versionFor(nil).tables }
 func (s *Set[T]) Of(v *rollout.Version) *T { return s.loaded(v).tables }
 
 // Rollout returns the underlying set, for its status and history, or nil before Join. Its Apply
-// and Undo do not ask for a confirmation of removed keys.
+// and Undo do not ask for a confirmation of removed keys. Apply does not use the game's encoding.
 func (s *Set[T]) Rollout() *rollout.Set { return s.rollout }
 
 // ClientJSON returns the version ID and the client columns of an actor's tables, or for nil those

@@ -70,6 +70,9 @@ type Gates interface {
 type Set interface {
 	// AddBaseline records that the applied versions take the built-in files with this rollout.ID into account.
 	AddBaseline(ctx context.Context, id string) error
+	// CheckNew sets a check that Apply runs before it stores files. Unlike Prepare, it never gets a stored version.
+	// Call it before Node.Start.
+	CheckNew(check func(files map[string][]byte) error)
 }
 
 // DB belongs to an orm.DB.
