@@ -17,6 +17,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/typed"
+	"github.com/troupe-go/troupe/internal/userfile"
 )
 
 const (
@@ -64,8 +65,12 @@ func readRequest(body io.Reader) (*request, error) {
 	if err != nil || len(data) > maxRequestBytes {
 		return nil, invalid("the request is incomplete or too large")
 	}
+	data, err = userfile.Decode(data, nil)
+	if err != nil {
+		return nil, invalid("the request must be JSON in UTF-8")
+	}
 	q := new(request)
-	if data = bytes.TrimSpace(bytes.TrimPrefix(data, []byte("\ufeff"))); len(data) > 0 {
+	if data = bytes.TrimSpace(data); len(data) > 0 {
 		d := json.NewDecoder(bytes.NewReader(data))
 		if d.DisallowUnknownFields(); d.Decode(q) != nil || d.InputOffset() < int64(len(data)) {
 			return nil, invalid("the request must be one JSON object with the number player and the texts token, name, email, " +
