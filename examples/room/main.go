@@ -36,7 +36,11 @@ const (
 	waitTime = 10 * time.Second // until a game begins with fewer players
 )
 
-func main() { server.Main(assembly()) }
+func main() {
+	cfg := assembly()
+	cfg.Dev = true // remove this line from a real game, and run that with troupe dev
+	server.Main(cfg)
+}
 
 // assembly returns the server, for main and for the tests.
 func assembly() server.Config {
