@@ -30,7 +30,7 @@ const usage = `usage: troupe dev [PACKAGE] [flags of the server]
 Runs "go generate ./...", builds PACKAGE (default "."), and runs it. When a source file or an embedded
 file changes, it does so again. After an error, the old server keeps running, and the page shows the
 error. A change of an embedded page only reloads the browser.
-The server gets the environment variable TROUPE_DEV=1.
+The server gets the environment variable TROUPE_DEV=1, which turns on its development mode.
 `
 
 const (
