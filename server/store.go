@@ -219,7 +219,7 @@ func (s *Server) openDB(ctx context.Context) error {
 	if !s.cfg.Offline {
 		opening = identity.WithPrecheck(ctx, func(db identity.Database) error { return s.checkOwner(ctx, db) })
 	}
-	if os.Getenv("TROUPE_DEV") == "1" { // under troupe dev, the generator has just checked the released names
+	if isUnderDevCommand() { // under troupe dev, the generator has just checked the released names
 		opening = private.AllowDrafts(opening)
 	}
 	if s.db, err = orm.Open(opening, store, cfg); err != nil {
