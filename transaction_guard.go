@@ -40,6 +40,14 @@ func admitStep(c *cell, s Step, describe func() cause.Cause) error {
 	return guard.AdmitStep(args.Elem(), describe().With)
 }
 
+func finishStep(c *cell) error {
+	guard := guardOf(c)
+	if guard == nil {
+		return nil
+	}
+	return guard.FinishStep()
+}
+
 func admitAtomic(c *cell) error {
 	guard := guardOf(c)
 	if guard == nil {

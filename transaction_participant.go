@@ -135,6 +135,9 @@ func runStep(ctx context.Context, c *cell, s Step, describe func() cause.Cause) 
 	defer attribute(c, attribute(c, doing{describe: describe}))
 	reply, err := m.invoke(ctx, c.actor, &e, nil)
 	m.putReply(reply)
+	if err == nil {
+		err = finishStep(c)
+	}
 	if err = refuseUnsaved(c, err); err == nil {
 		c.endStep()
 	}

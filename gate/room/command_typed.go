@@ -41,8 +41,13 @@ func (r *roomCore) isSentByOtherPlayer(seat Seat) bool {
 		return false
 	}
 	sender := senders.SenderOf(r.Actor)
-	kind, _, _ := strings.Cut(sender, "/")
-	return r.service.players[kind] != nil && sender != r.PlayerAt(seat).String()
+	return r.service.isPlayer(sender) && sender != r.PlayerAt(seat).String()
+}
+
+// isPlayer reports whether a result of Ref.String names an actor that embeds Player.
+func (s *service) isPlayer(actor string) bool {
+	kind, _, _ := strings.Cut(actor, "/")
+	return s.players[kind] != nil
 }
 
 // CallSeat passes a command with encoded arguments from a player to its own seat in a room of a kind. from is

@@ -52,6 +52,8 @@ var (
 	errNoResult          = fmt.Errorf("%w: stakes and settlements need a room.Options.Result that adds Result.Payout and Result.Value", troupe.ErrBadConfig)
 	errPayInOutsideEnter = fmt.Errorf("%w: a player can call PayIn only in room.Options.Enter", troupe.ErrBadConfig)
 	errPayInOutsideStep  = fmt.Errorf("%w: a room can call PayIn only in a //troupe:step; for a prize, call MoveStake from room.House", troupe.ErrBadConfig)
+	errStepWithoutPayIn  = fmt.Errorf("%w: a step with a room.Seat, in a transaction with a player, must call PayIn, so that an abort can return the price; "+
+		"if there is nothing to return, call PayIn(seat, 0)", troupe.ErrBadConfig)
 
 	errNoPart        = fmt.Errorf("%w: add room.Part(room.Config{}) to server.Config.Parts", troupe.ErrBadConfig)
 	errNoParties     = fmt.Errorf("%w: parties are off; set MaxParty in room.Config", troupe.ErrBadConfig)

@@ -105,11 +105,10 @@ type member struct {
 	Retry    time.Time `orm:"omitzero"` // the earliest time of the next delivery
 
 	// Stake is the seat's balance, until it becomes Outcome.Payout. Bet is its part of the pot.
-	Stake int64 `orm:"omitzero"`
-	Bet   int64 `orm:"omitzero"`
-	Paid  int64 `orm:"omitzero"`
-	// Purchases counts the player's transactions with a step for its seat that has not called PayIn.
-	Purchases int `orm:"omitzero"`
+	Stake int64    `orm:"omitzero"`
+	Bet   int64    `orm:"omitzero"`
+	Paid  int64    `orm:"omitzero"`
+	_     struct{} `orm:"removed=Purchases"`
 	// Left reports that the player has left at Since, and becomes Gone at the end of the pause.
 	Left bool `orm:"omitzero"`
 

@@ -57,6 +57,8 @@ type roomCore struct {
 	resumeAt int  // the check at which a paused room tries its rules again
 	deciding int  // the running calls of reportStatus and fixResults
 	aborting bool // Rules.Finish(true) is running
+	// owesPayIn is true from the start of a purchase's step until it calls PayIn.
+	owesPayIn bool
 
 	holds  map[int64]hold       // by pass
 	offers map[troupe.Ref]entry // of the players who are calling Open themselves
@@ -362,7 +364,6 @@ func (r *roomCore) endByAbort() {
 		return
 	}
 	d.Aborted, d.AbortHasResults = true, hasResults
-	r.reportLostPurchases()
 	if d.isPaused() {
 		r.endPause()
 	}

@@ -29,6 +29,7 @@ func (handlerGuard) Deactivate(context.Context) error { return nil }
 // AdmitStep gives the first Seat among a step's arguments the checks of a command.
 func (g handlerGuard) AdmitStep(args reflect.Value, others []string) error {
 	d := &g.room.record.Data
+	g.room.owesPayIn = false
 	field, hasSeat := fieldOfType(args.Type(), reflect.TypeFor[Seat]())
 	if !hasSeat {
 		return g.AdmitAtomic()
@@ -45,8 +46,14 @@ func (g handlerGuard) AdmitStep(args reflect.Value, others []string) error {
 	if d.isPaused() {
 		return ErrPaused
 	}
-	if m := &d.Members[seat]; slices.Contains(others, m.Player.String()) {
-		m.Purchases++
+	g.room.owesPayIn = slices.ContainsFunc(others, g.room.service.isPlayer)
+	return nil
+}
+
+// FinishStep refuses a purchase that an abort could not return.
+func (g handlerGuard) FinishStep() error {
+	if g.room.owesPayIn {
+		return g.room.service.reportConfig(g.room.Logger(), errStepWithoutPayIn)
 	}
 	return nil
 }

@@ -136,7 +136,8 @@ func (r *roomCore) discardState(ctx context.Context, cause error) error {
 	r.discarded = true
 	r.abort(fmt.Sprintf("its state or its results cannot be saved: %v", cause))
 	for m := range r.record.Data.stays {
-		if r.discardsResultOf(m) {
+		isUnsent := m.Failures == 0 && r.delivering[m.Pass].IsZero()
+		if m.Outcome != nil && isUnsent {
 			m.Outcome.Aborted, m.Outcome.Value = true, ""
 		}
 	}
@@ -147,10 +148,4 @@ func (r *roomCore) discardState(ctx context.Context, cause error) error {
 	err := r.doc.Delete(ctx)
 	r.publish()
 	return err
-}
-
-// discardsResultOf reports whether discardState drops the value of a player's result.
-func (r *roomCore) discardsResultOf(m *member) bool {
-	isUnsent := m.Failures == 0 && r.delivering[m.Pass].IsZero()
-	return r.discarded && m.Outcome != nil && isUnsent
 }

@@ -52,7 +52,7 @@ func (p *playerCore) PayIn(amount int64) error {
 }
 
 // PayIn adds a purchase to the stake of a seat. Call it in a //troupe:step, whose transaction takes
-// the amount from the player.
+// the amount from the player. A step with a Seat, in a transaction with a player, fails unless it calls PayIn. The amount may be 0.
 //
 // PayIn fails with ErrAmount, and with ErrNoSeat unless the seat's player is still in the game.
 //
@@ -72,29 +72,9 @@ func (r *roomCore) PayIn(seat Seat, amount int64) error {
 	m := &d.Members[seat]
 	m.Stake += amount
 	m.Paid += amount
-	m.Purchases = max(0, m.Purchases-1)
+	r.owesPayIn = false
 	r.publish()
 	return nil
-}
-
-// reportLostPurchases logs the players of an aborted room who have made purchases without PayIn.
-func (r *roomCore) reportLostPurchases() {
-	var players []string
-	for m := range r.record.Data.stays {
-		getsNoResult := !m.isDecided() && !r.record.Data.AbortHasResults
-		losesResult := getsNoResult || r.discardsResultOf(m)
-		if m.Purchases > 0 && losesResult {
-			players = append(players, m.Player.String())
-		}
-	}
-	const remedy = "call PayIn in the step of each purchase"
-	switch {
-	case len(players) == 0:
-	case r.rules.Finish != nil && !r.discarded:
-		r.Logger().Error("room: aborted with purchases that only Rules.Finish can return", "players", players, "remedy", remedy)
-	default:
-		r.Logger().Error("room: purchases not returned", "players", players, "remedy", remedy)
-	}
 }
 
 // StakeAt returns the amount that a seat or the Pot holds. That of a seat is 0 once its result is fixed.

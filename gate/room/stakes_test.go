@@ -75,24 +75,18 @@ func TestStepGetsTheChecksOfACommand(t *testing.T) {
 	})
 }
 
-func TestAbortNamesPurchasesWithoutPayIn(t *testing.T) {
-	for message, finish := range map[string]func(bool){
-		"room: purchases not returned":                                   nil,
-		"room: aborted with purchases that only Rules.Finish can return": func(bool) {},
-	} {
-		t.Run(message, func(t *testing.T) {
-			inCasino(t, 1, release{rules: func(_ *cards.Casino, r *gameRules) { r.Finish = finish }}, func(t *testing.T, w *casino) {
-				_, key := w.gamble(1, 2, 3)
-				require.NoError(t, w.buy(1, 500, w.at(key).StepAddCount(500, 0)))
-				require.NoError(t, w.buy(2, 500, w.at(key).StepAddChips(1, 500)))
-				require.NoError(t, w.call(playerRef(1), "AbortRoom"))
-				w.requireGold(-500, 0, 0)
-				assert.EqualValues(t, 1, w.stored(1).Aborted)
-				assert.True(t, w.loggedError(message))
-				assert.Contains(t, w.log.String(), "players=[player/1]")
-			})
-		})
-	}
+func TestPurchaseWithoutPayInIsRefused(t *testing.T) {
+	inCasino(t, 1, release{}, func(t *testing.T, w *casino) {
+		_, key := w.gamble(1, 2, 3)
+		require.ErrorContains(t, w.buy(1, 500, w.at(key).StepAddCount(500, 0)), "must call PayIn")
+		require.ErrorContains(t, w.buy(3, 500, w.at(key).StepAddCount(500, 0)), "must call PayIn", "for the seat of another player")
+		require.NoError(t, w.buy(2, 500, w.at(key).StepAddChips(1, 500)))
+		require.NoError(t, w.buy(3, 7, w.at(key).StepAddChips(2, 0)), "an abort need not return this price")
+		require.NoError(t, troupe.Atomically(t.Context(), w.Node(0), w.at(key).StepAddCount(1, 0)), "no player pays")
+		w.onRoom(key, func(c *cards.Casino) { assert.EqualValues(t, 1, c.Doc.Data.Count) })
+		require.NoError(t, w.call(playerRef(1), "AbortRoom"))
+		w.requireGold(0, 0, -7)
+	})
 }
 
 func TestPanicOfStepKeepsOtherMoves(t *testing.T) {

@@ -76,8 +76,6 @@ var Losses = map[string]string{
 	"orm: durable handler failed after a commit, message counts as processed": "check whether the effect of the message is complete",
 	"jobs: dropping an open job whose document is missing":                    "check which actors the job has changed before you start another",
 
-	"room: purchases not returned": "",
-
 	"troupe: database has gone back in time, later changes are lost": "",
 }
 

@@ -91,7 +91,7 @@ func (c *Casino) AddChips(_ context.Context, seat room.Seat, gold int64) error {
 	return c.PayIn(seat, gold)
 }
 
-// AddCount is the step of a game that does not use stakes. It panics for a negative amount.
+// AddCount is a step that does not call PayIn. It panics for a negative amount.
 //
 //troupe:step
 func (c *Casino) AddCount(_ context.Context, gold int64, seat room.Seat) error {
