@@ -112,7 +112,8 @@ func (n *Node) MethodByNumber(kindName string, number int32) (AnyMethod, bool) {
 
 // CallEncoded calls a method with encoded arguments and returns the encoded results. Gateways
 // and other nodes use this path. access is the caller's access class. A method of a higher
-// class is refused with ErrAccess. The results are encoded within the handler's turn.
+// class is refused with ErrAccess. With AccessClient, NaN and infinite floats in the arguments
+// are refused with ErrBadArguments. The results are encoded within the handler's turn.
 //
 // Used by package gate and other entry points; game logic does not need it.
 func (n *Node) CallEncoded(ctx context.Context, ref Ref, number int32, args []byte, access Access) ([]byte, error) {
@@ -236,6 +237,12 @@ func (n *Node) prepareEncoded(ref Ref, number int32, args []byte, access Access)
 	}
 	if len(args) > limit {
 		return h, envelope{}, fmt.Errorf("%w: arguments of %d bytes, the limit is %d", ErrTooLarge, len(args), limit)
+	}
+	if codec := m.codecsOf().args.wire; access == AccessClient && codec != nil {
+		err := codec.Floats.Check(args)
+		if err != nil {
+			return h, envelope{}, fmt.Errorf("%w: %s: %w", ErrBadArguments, info.Name, err)
+		}
 	}
 	e, err := m.decodeArgs(args)
 	if h.client = access == AccessClient; h.client {

@@ -40,7 +40,7 @@ type requestState struct {
 // Dispatch runs the handler of a frame and pushes its reply. client is the player's Presence. Pass f unchanged, because
 // Dispatch checks its deadline. Return the error unchanged from the handler Frame, because the gate acts on it, and may send
 // the frame again. A frame of a replaced session reaches no handler, and neither does one with an unknown route or a
-// malformed body; see Framing.Failed.
+// malformed body, which includes NaN and infinite floats; see Framing.Failed.
 func (r *Router[P]) Dispatch(ctx context.Context, player P, client *Presence, f Frame) error {
 	if err := client.admitFrame(player, &f, r.types); err != nil {
 		return err
@@ -50,6 +50,9 @@ func (r *Router[P]) Dispatch(ctx context.Context, player P, client *Presence, f 
 		return &troupe.UserError{Code: badMessageCode, Text: unknownMessageText + f.key().String()}
 	}
 	request, err := route.decode(r.codec, f.Body)
+	if err == nil {
+		err = route.checkFloats(request, f.Body)
+	}
 	if err != nil {
 		return &troupe.UserError{Code: badMessageCode, Text: fmt.Sprintf("malformed body of message %v (%s): %v", f.key(), route.name(f.key()), err)}
 	}

@@ -50,6 +50,7 @@ type routeInfo struct {
 	// hasAnyDepth reports whether the requests must be measured. It is a function because it reads the
 	// descriptors of protobuf messages, which may not exist yet when a package variable is initialized.
 	hasAnyDepth func() bool
+	checkFloats floatCheck // set by newRouter
 }
 
 func newHandler[M, T, R any](info routeInfo, handler func(M, context.Context, *T) (R, error)) Handler[M] {
@@ -134,6 +135,7 @@ func newRouter[P troupe.Caller](ids MessageIDs, codec Codec, handlers []Handler[
 			if err != nil {
 				panic(fmt.Sprintf("gate: router: the handler for %T: %v", route.newRequest(), err))
 			}
+			route.checkFloats = floatCheckOf(reflect.TypeOf(route.newRequest()).Elem(), codec)
 			r.routes[key] = route
 			r.types.add(key, &route.routeInfo, codec)
 		}

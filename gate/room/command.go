@@ -54,15 +54,30 @@ func Dispatch(ctx context.Context, self any, commands Commands, pass int64, meth
 		return nil, err
 	}
 	seat, ok := r.seatOf(pass)
+	isFromClient := roomlink.HasSession(args)
 	session, args := roomlink.CutSession(args)
-	err = ErrNoSeat
-	if ok && !r.record.Data.isReplaced(seat, session) {
+	switch {
+	case !ok || r.record.Data.isReplaced(seat, session):
+		err = ErrNoSeat
+	case isFromClient:
+		err = r.checkFloats(method, args)
+	}
+	if err == nil {
 		reply, err = r.runCommand(seat, method, func() ([]byte, error) { return commands(ctx, self, seat, method, args) })
 	}
 	if oneWay {
 		return nil, nil
 	}
 	return reply, err
+}
+
+// checkFloats refuses NaN and infinite floats in the encoded arguments of a command.
+func (r *roomCore) checkFloats(method int32, args []byte) error {
+	err := r.service.floats[commandID{Kind: r.self.Kind, Method: method}].Check(args)
+	if err != nil {
+		return fmt.Errorf("%w: %s: %w", troupe.ErrBadArguments, r.commandName(method), err)
+	}
+	return nil
 }
 
 // runCommand has the checks of each command. It saves no change of a command that panics; see command_panics.go.
@@ -175,7 +190,7 @@ func (p *playerCore) RoomCall(ctx context.Context, kind string, method int32, ar
 	if !p.forwards(kind, stay) {
 		return nil, ErrNoSeat
 	}
-	response, err := p.passCommand(ctx, method, args, false)
+	response, err := p.passCommand(ctx, method, roomlink.WithSession(args), false)
 	if failed, ok := errors.AsType[*troupe.CallError](err); ok {
 		return nil, failed.Err // the gateway then reports the command as if it had called the room itself
 	}
@@ -196,7 +211,7 @@ func (p *Player[D, T, R]) RoomSend(_ context.Context, kind string, method int32,
 func (p *playerCore) RoomSend(kind string, method int32, args []byte) {
 	stay, args := roomlink.CutStay(args)
 	if p.forwards(kind, stay) {
-		_, _ = p.passCommand(context.Background(), method, args, true) // a one-way command can be lost
+		_, _ = p.passCommand(context.Background(), method, roomlink.WithSession(args), true) // a one-way command can be lost
 	}
 }
 

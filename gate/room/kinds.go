@@ -14,6 +14,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/protomsg"
+	"github.com/troupe-go/troupe/internal/wire"
 )
 
 // embedded describes the Room or Player that a kind embeds.
@@ -58,6 +59,16 @@ func (s *service) addKinds(kinds []troupe.KindInfo) error {
 	return nil
 }
 
+func (s *service) addFloats(kind troupe.KindInfo) {
+	var codecs wire.Cache
+	for _, m := range kind.Methods {
+		codec, err := codecs.For(m.ArgsType())
+		if err == nil && codec.Floats != nil { // a handler without an encoding is no command
+			s.floats[commandID{Kind: kind.Name, Method: m.Info().Number}] = codec.Floats
+		}
+	}
+}
+
 func (s *service) addKind(kind troupe.KindInfo, e embedded) error {
 	if kind.Class != "virtual" {
 		return fmt.Errorf("it is a %s kind; register it with troupe.Virtual", kind.Class)
@@ -71,6 +82,7 @@ func (s *service) addKind(kind troupe.KindInfo, e embedded) error {
 	want, tag := reflect.TypeFor[State](), "owner"
 	if e.isRoom {
 		s.rooms[kind.Name], s.stats[kind.Name] = true, &stats{}
+		s.addFloats(kind)
 		want, tag = reflect.TypeFor[Info](), "all"
 	} else {
 		s.players[kind.Name] = e.data

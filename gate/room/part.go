@@ -17,6 +17,7 @@ import (
 	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/wakeup"
+	"github.com/troupe-go/troupe/internal/wire"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
@@ -103,10 +104,11 @@ type service struct {
 	cfg     Config
 	node    *troupe.Node
 	db      *orm.DB
-	fields  map[reflect.Type][]int  // the index of the State or Info in each type of document
-	rooms   map[string]bool         // the kinds that embed Room
-	stats   map[string]*stats       // by those kinds
-	players map[string]reflect.Type // the document of each kind that embeds Player
+	fields  map[reflect.Type][]int     // the index of the State or Info in each type of document
+	rooms   map[string]bool            // the kinds that embed Room
+	stats   map[string]*stats          // by those kinds
+	players map[string]reflect.Type    // the document of each kind that embeds Player
+	floats  map[commandID]*wire.Floats // of the handlers of rooms whose arguments have floats
 	booked  bookedSums
 	panics  panicCounts
 	monitor *monitor
@@ -122,6 +124,7 @@ func newService(cfg Config, db *orm.DB) *service {
 	return &service{
 		cfg: cfg, db: db, started: wallClock(), faulty: faultyCommands{firstPanic: make(chan struct{})},
 		fields: map[reflect.Type][]int{}, rooms: map[string]bool{}, stats: map[string]*stats{}, players: map[string]reflect.Type{},
+		floats: map[commandID]*wire.Floats{},
 	}
 }
 

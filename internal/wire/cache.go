@@ -33,6 +33,8 @@ type Codec struct {
 	bare   bool
 	screen *screen
 
+	// Floats is nil if the type has no floats.
+	Floats *Floats
 	// HasWrapper is true if the type contains a struct that embeds a proto message.
 	HasWrapper bool
 	// Omitted names the fields of such structs that have no encoding, or is nil.
@@ -60,7 +62,7 @@ func (c *Cache) For(t reflect.Type) (*Codec, error) {
 	if err != nil {
 		return nil, err
 	}
-	codec.screen = make(screens).of(t)
+	codec.screen, codec.Floats = make(screens).of(t), floatsOfPlan(codec.plan)
 	if c.messages == nil {
 		c.messages = make(map[reflect.Type]*message)
 	}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -25,6 +26,8 @@ type carrier struct {
 	send func(*world, value) error
 	// holds selects the values that the carrier's types can express. nil selects all.
 	holds func(value) bool
+	// isFromClient carriers refuse NaN and the infinities.
+	isFromClient bool
 }
 
 // carriers lists everything that carries a game's values; complete_test.go checks that none is missing.
@@ -79,11 +82,13 @@ var carriers = append([]carrier{
 	{name: "room settlement", text: hardvalues.ReplacedInJSON, send: play(settlementMode)},
 	{name: "call of a seat", send: passToSeat(false)},
 	{name: "send to a seat", send: passToSeat(true)},
-	{name: "request of a Go client", send: requestOfGoClient},
+	{name: "request of a Go client", send: requestOfGoClient, isFromClient: true},
+	{name: "command of a Go client", send: commandOfGoClient, isFromClient: true},
+	{name: "command without a session", send: commandWithoutSession, isFromClient: true},
 	{name: "reply to a Go client", text: hardvalues.Replaced, send: replyToGoClient},
 	{name: "view", text: hardvalues.Replaced, send: show, holds: fitsView},
 	{name: "event of a room", text: hardvalues.Replaced, send: emit, holds: fitsView},
-	{name: "request of an attached client", send: requestOfAttached, holds: isMessage},
+	{name: "request of an attached client", send: requestOfAttached, holds: isMessage, isFromClient: true},
 	{name: "reply to an attached client", text: hardvalues.Replaced, send: askAttached(idReply), holds: isMessage},
 	{name: "atomic reply to an attached client", text: hardvalues.Replaced, send: askAttached(idAtomicReply), holds: isMessage},
 	{name: "push to an attached client", text: hardvalues.Replaced, send: askAttached(idPush), holds: isMessage},
@@ -102,8 +107,12 @@ func TestValueArrivesOrItsSenderGetsAnError(t *testing.T) {
 						if c.holds != nil && !c.holds(hard.Value) {
 							continue
 						}
-						if err := hard.Check(c.text, w.carry(c, hard.Value)); err != nil {
+						outcome := w.carry(c, hard.Value)
+						if err := hard.Check(c.text, outcome); err != nil {
 							t.Errorf("%s: %.300v", hard.Name, err)
+						}
+						if c.isFromClient && !isFinite(hard.Value) && outcome.Err == nil {
+							t.Errorf("%s: the value of a client has arrived", hard.Name)
 						}
 					}
 					require.Positive(t, w.id, "the carrier holds no value")
@@ -111,6 +120,20 @@ func TestValueArrivesOrItsSenderGetsAnError(t *testing.T) {
 			})
 		}
 	}
+}
+
+func isFinite(v value) bool {
+	sum := v.Float + v.Message.GetNumberValue()
+	return !math.IsNaN(sum) && !math.IsInf(sum, 0)
+}
+
+func TestServersExchangeNaN(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := startWorld(t, [][]string{{"near"}, {"far"}})
+		for _, send := range []func(*world, value) error{send, passToSeat(false), passToSeat(true)} {
+			require.Len(t, w.carry(carrier{send: send}, value{Float: math.NaN()}).Arrived, 1)
+		}
+	})
 }
 
 func fromNear(script func(context.Context, *world, *Holder, value) error) func(*world, value) error {

@@ -56,6 +56,20 @@ func requestOfGoClient(w *world, v value) error {
 	return bots.NewHolderClient(session).Keep(w.t.Context(), *toClient(&v, map[*value]*bots.Value{}))
 }
 
+func commandOfGoClient(w *world, v value) error {
+	session := w.Dial(w.ref("player"), client.Config{Login: w.Login(gate.Claims{Player: w.ref("player"), Gate: w.Name(0)})})
+	defer session.Close()
+	w.openBooth()
+	return bots.NewBoothClient(session).Take(w.t.Context(), *toClient(&v, map[*value]*bots.Value{}))
+}
+
+// commandWithoutSession passes through the player, as a command does whose fields are in an unusual order.
+func commandWithoutSession(w *world, v value) error {
+	w.openBooth()
+	_, err := GuestAt(w.Node(0), w.ref("player")).RoomCall(w.t.Context(), "booth", boothTake.Number, boothTakeAppendArgs(nil, &boothTakeArgs{V: v}))
+	return err
+}
+
 func replyToGoClient(w *world, _ value) error {
 	session := w.dial(nil)
 	defer session.Close()

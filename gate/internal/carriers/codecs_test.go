@@ -7,6 +7,9 @@ import (
 	"context"
 	"encoding/json"
 	"math"
+	"slices"
+	"testing"
+	"testing/synctest"
 
 	"github.com/stretchr/testify/require"
 	"google.golang.org/protobuf/proto"
@@ -15,6 +18,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/internal/hardvalues"
+	"github.com/troupe-go/troupe/internal/userjson"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -29,8 +33,16 @@ type codec struct {
 var codecs = []codec{
 	{"gate.JSON", gate.JSON, true},
 	{"gate.Protobuf", gate.Protobuf, false},
-	{"a game's JSON", gate.Codec{Marshal: json.Marshal, Unmarshal: json.Unmarshal}, true},
+	{"a game's JSON", gate.Codec{Marshal: json.Marshal, Unmarshal: unmarshalWithNaN}, true},
 	{"a game's protobuf", gate.Codec{Marshal: gate.Protobuf.Marshal, Unmarshal: unmarshalAnyDepth}, false},
+}
+
+// unmarshalWithNaN also reads the string "NaN" as a float.
+func unmarshalWithNaN(body []byte, message any) error {
+	if bytes.Contains(body, []byte(`"NaN"`)) {
+		return userjson.Unmarshal(body, message)
+	}
+	return json.Unmarshal(body, message)
 }
 
 func unmarshalAnyDepth(body []byte, message any) error {
@@ -46,7 +58,7 @@ func codecCarriers() (all []carrier) {
 			text, requestText, holds = hardvalues.ReplacedInJSON, hardvalues.ReplacedInJSON, nil
 		}
 		all = append(all,
-			carrier{name: "request in " + c.name, text: requestText, holds: holds, send: c.request(first + idValue)},
+			carrier{name: "request in " + c.name, text: requestText, holds: holds, send: c.request(first + idValue), isFromClient: true},
 			carrier{name: "reply in " + c.name, text: text, holds: holds, send: c.ask(first + idReply)},
 			carrier{name: "push in " + c.name, text: text, holds: holds, send: c.ask(first + idPush)})
 	}
@@ -66,6 +78,18 @@ func (c codec) request(route uint32) func(*world, value) error {
 		require.NoError(w.t, saveErr, "the request has stopped the saves of its player")
 		return err
 	}
+}
+
+func TestOwnCodecCannotDeliverNaN(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := startWorld(t, [][]string{{"near", "far"}})
+		route := uint32(slices.IndexFunc(codecs, func(c codec) bool { return c.name == "a game's JSON" })*routesPerCodec + idValue)
+		_, err := w.exchange("coded", route, []byte(`{"Next": {"Float": -1}}`))
+		require.NoError(t, err)
+		w.id++
+		_, err = w.exchange("coded", route, []byte(`{"Next": {"Float": "NaN"}}`))
+		require.ErrorContains(t, err, "NaN or infinite")
+	})
 }
 
 func (c codec) ask(route uint32) func(*world, value) error {

@@ -99,9 +99,22 @@ func AppendSession(b []byte, session uint64) []byte {
 	return binary.LittleEndian.AppendUint64(append(b, sessionTag...), session)
 }
 
+// HasSession reports whether a command's arguments begin with a session, as those of each client do.
+func HasSession(args []byte) bool {
+	return len(args) >= SessionBytes && string(args[:len(sessionTag)]) == sessionTag
+}
+
+// WithSession marks a client's command with the session 0, unless the gate has added a session.
+func WithSession(args []byte) []byte {
+	if HasSession(args) {
+		return args
+	}
+	return append(binary.LittleEndian.AppendUint64([]byte(sessionTag), 0), args...)
+}
+
 // CutSession removes the session from the start of a command's arguments. It returns 0 if they have none.
 func CutSession(args []byte) (session uint64, rest []byte) {
-	if len(args) < SessionBytes || string(args[:len(sessionTag)]) != sessionTag {
+	if !HasSession(args) {
 		return 0, args
 	}
 	return binary.LittleEndian.Uint64(args[len(sessionTag):]), args[SessionBytes:]
