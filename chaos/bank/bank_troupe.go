@@ -665,3 +665,6 @@ func troupeParseTransfer(b []byte, m *Transfer, depth int) error {
 
 // LiveView returns the number that identifies the view to clients.
 func (*Balance) LiveView() int32 { return 1 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Balance) LiveUntagged() []string { return nil }

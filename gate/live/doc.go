@@ -39,9 +39,12 @@
 //	step=1/32 a float is sent as a whole number of steps; smaller changes are not sent
 //	pack=16   an array of 2 to 4 floats, sent as 16 bits of steps each
 //	-         hidden, including nested fields
+//	inherit   in the struct of an element: visible to the viewers of the element
+//	whole     with an audience: the fields of the elements need no tags
+//	reveal    on a secret field: hidden from operators, but not from its audience
 //
-// Fields without a tag are hidden. The fields of a tagged struct inherit its tag and may
-// only restrict it. A field's wire number comes from its `troupe:"n"` tag, or else from
+// Fields without a tag are hidden, and so are other secret fields. The fields of a tagged struct inherit its tag and may
+// only restrict it. In an element of a map, slice, array or pointer, each field needs inherit or -. A field's wire number comes from its `troupe:"n"` tag, or else from
 // its position among the exported fields. Keep these numbers when you change the struct,
 // so that clients of other versions keep working. Clients skip unknown fields.
 package live

@@ -46,10 +46,10 @@ type sample struct {
 	Wait  time.Duration        `live:"all"`
 	Place struct{ X, Y int16 } `live:"all"`
 	Bag   map[int32]int64      `live:"all"`
-	Parts map[string]part      `live:"all"`
-	List  []part               `live:"all" troupe:"40"`
+	Parts map[string]part      `live:"all,whole"`
+	List  []part               `live:"all,whole" troupe:"40"`
 	Grid  [2]int8              `live:"all"`
-	Best  *part                `live:"all"`
+	Best  *part                `live:"all,whole"`
 	Maybe *int32               `live:"all"`
 }
 

@@ -22,6 +22,8 @@ import (
 type part struct {
 	Text string
 	More map[int8]string
+	Key  string `troupe:",secret"`
+	Off  string `live:"-"`
 }
 
 // vault has a field of every sort for its owner, for single players, and for nobody.
@@ -35,7 +37,7 @@ type vault struct {
 	Keys  map[string]int32   `live:"owner"`
 	Parts map[int32]part     `live:"owner"`
 	Best  *part              `live:"owner"`
-	Token string             `live:"owner" troupe:",secret"`
+	Token string             `live:"owner,reveal" troupe:",secret"`
 	Log   string             `live:"audit"`
 	Hands map[int64][]string `live:"each"`
 	Roles map[string]part    `live:"each"`
@@ -57,14 +59,14 @@ func (v *vault) fill(round int) {
 	v.Own, v.Raw, v.List, v.Token, v.Deep.Pin = owner("Own"), []byte(owner("Raw")), []string{"", owner("List")}, owner("Token"), owner("Pin")
 	v.Keys = map[string]int32{owner("Keys"): 1}
 	v.Parts = map[int32]part{3: {Text: owner("Parts"), More: map[int8]string{1: owner("More")}}}
-	v.Best = &part{Text: owner("Best")}
+	v.Best = &part{Text: owner("Best"), Key: mark("nobody", "Key"), Off: mark("nobody", "Off")}
 	v.Hands, v.Roles = map[int64][]string{}, map[string]part{}
 	for id := range int64(4) {
 		who := fmt.Sprintf("id %d", id)
 		v.Hands[id] = []string{mark(who, "Hands")}
 	}
 	for _, name := range []string{"zoe", "nobody"} {
-		v.Roles[name] = part{Text: mark("name "+name, "Roles")}
+		v.Roles[name] = part{Text: mark("name "+name, "Roles"), Key: mark("nobody", "Key")}
 	}
 }
 

@@ -19,7 +19,8 @@ type Update struct {
 	// Field has the Go names that lead to the field: "Gold", or "Bag.Items" in a struct or a message.
 	Field string
 	// Key is the key of a map's entry, and nil for other fields. Value is the new value of the field or entry. It is
-	// nil if the entry was deleted, or the pointer or optional field was cleared. Value shares the memory of the state.
+	// nil if the entry was deleted, or the pointer or optional field was cleared. Value may share the memory of the state.
+	// In Value, hidden fields are zero: those with the tag live:"-", and secret ones.
 	Key, Value any
 	// Who is the audience in the field's tag: "all", "owner", "each" or "team".
 	Who string

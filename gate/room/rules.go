@@ -132,7 +132,7 @@ type Entrant[T any] struct {
 // a field of this type, the package keeps the field up to date. Tag it live:"all", and do not change it.
 type Info struct {
 	// Members are in the order of the seats.
-	Members []Member `orm:"-" live:"all"`
+	Members []Member `orm:"-" live:"all,whole"`
 	Mode    string   `orm:"-" live:"all"`
 	// Over reports that the room has ended. Aborted reports that it has ended without results.
 	Over    bool `orm:"-" live:"all"`

@@ -39,7 +39,7 @@ type State struct {
 
 	// Code lets others join the room with Player.JoinByCode. It is set while the player holds a seat in a
 	// room of Player.OpenRoom or Player.JoinOrOpen.
-	Code string `orm:"omitzero" troupe:",secret"`
+	Code string `orm:"omitzero" live:"reveal" troupe:",secret"`
 	// Paused reports that the room has stopped: it waits for the database, or for a correction of the server; see Rules.MaxPause.
 	Paused bool `orm:"-" live:"owner"`
 	// Owed is the sum of the payouts that the player has not got yet, because Options.Result has failed.
@@ -52,7 +52,7 @@ type Party struct {
 	Code string
 	// Members begin with the leader, who loses that place after an absence of 15 s. The list is not stored, so it is
 	// empty for a moment after the player's actor has restarted.
-	Members []PartyMember `orm:"-" live:"owner"`
+	Members []PartyMember `orm:"-" live:"owner,whole"`
 }
 
 // A PartyMember is a player of a party.

@@ -10,8 +10,12 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"reflect"
+	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/troupe-go/troupe/internal/show"
 )
 
 // Who is the audience of a field, as its tag spells it. It is empty if no client sees the field.
@@ -35,13 +39,35 @@ type Tag struct {
 	Audit bool
 	Steps float64 // quantization steps per unit; 0 means exact
 	Pack  bool
+	Whole bool // the fields of its elements need no tags, at any depth
 }
 
-// Parse reads the tag of a field. The field inherits Who and Audit from outer, the tag of the
+// Of is Parse for all tags of a field that is not inside an element. A secret field is Hidden, unless it has the option reveal.
+func Of(field reflect.StructTag, outer Tag) (Tag, error) {
+	if keepsSecret(field) {
+		return Tag{Who: Hidden}, checkSecret(field)
+	}
+	return Parse(field.Get("live"), outer)
+}
+
+func keepsSecret(field reflect.StructTag) bool {
+	isReveal := func(option string) bool { return strings.TrimSpace(option) == reveal }
+	return show.Secret(field) && !slices.ContainsFunc(strings.Split(field.Get("live"), ","), isReveal)
+}
+
+func checkSecret(field reflect.StructTag) error {
+	switch field.Get("live") {
+	case "", string(Hidden), "audit":
+		return nil
+	}
+	return errors.New("a secret field is not synchronized: remove its live tag, or use the live option reveal to hide it only from operators")
+}
+
+// Parse reads the tag of a field. The field inherits Who, Audit and Whole from outer, the tag of the
 // enclosing struct, and may narrow the audience but not widen it.
 func Parse(tag string, outer Tag) (Tag, error) {
-	out := Tag{Who: outer.Who, Audit: outer.Audit}
-	if tag == "" {
+	out := Tag{Who: outer.Who, Audit: outer.Audit, Whole: outer.Whole}
+	if tag == "" || tag == inherit || tag == reveal {
 		return out, nil
 	}
 	var named Who
@@ -51,6 +77,11 @@ func Parse(tag string, outer Tag) (Tag, error) {
 		switch who := Who(part); {
 		case part == "audit":
 			out.Audit = true
+		case part == whole:
+			out.Whole = true
+		case part == reveal: // see Of
+		case part == inherit:
+			return out, errors.New("inherit must be the only option of the live tag")
 		case part == "pack=16":
 			out.Pack = true
 		case isStep:
@@ -59,7 +90,7 @@ func Parse(tag string, outer Tag) (Tag, error) {
 				return out, err
 			}
 		case who != All && who != Owner && who != Each && who != Team && who != Hidden:
-			return out, fmt.Errorf("unknown option %q in the live tag: known are all, owner, each, team, audit, -, step=, pack=16", part)
+			return out, fmt.Errorf("unknown option %q in the live tag: known are all, owner, each, team, audit, -, inherit, whole, reveal, step=, pack=16", part)
 		case named != "":
 			return out, fmt.Errorf("the live tag has both %s and %s", named, part)
 		default:
@@ -69,7 +100,7 @@ func Parse(tag string, outer Tag) (Tag, error) {
 	switch {
 	case outer.Who == Owner && (named == All || named == Team), outer.Who == Team && (named == All || named == Owner):
 		return out, errors.New("the tag has a wider audience than the tag of the enclosing struct; it may only narrow it")
-	case out.Who == "" && !out.Audit:
+	case out.Who == "" && !out.Audit && tag != whole:
 		return out, errors.New("the live tag has no audience: add all, owner, each or team")
 	}
 	return out, nil

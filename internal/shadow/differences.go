@@ -117,7 +117,7 @@ func (v *value) name(key unsafe.Pointer) string {
 	return strconv.FormatUint(v.plan.Bits(key), 10)
 }
 
-// opaque reports whether a shadow of p contains a shadowMap, and so is not a valid value of p.Type.
+// opaque reports whether a shadow of p may contain a shadowMap, and so is not a valid value of p.Type.
 func (p *Plan) opaque() bool {
 	switch p.Form {
 	case FormMessage: // restored omits it: neither views nor history have messages
@@ -133,7 +133,7 @@ func (p *Plan) opaque() bool {
 			}
 		}
 	}
-	return false
+	return p.isPartial
 }
 
 // restored returns the value that a shadow is the copy of. It may share the shadow's memory.

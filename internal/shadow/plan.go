@@ -64,6 +64,8 @@ type Plan struct {
 	leaves  []leaf         // struct: flattened, for copying
 	steps   []step         // struct: for comparing
 	reach   *reach         // the type given to Compile: for Capture
+	// isPartial marks the plan of a Sight for a struct with hidden fields. In a shared shadow, another plan owns these.
+	isPartial bool
 
 	Message *Message    // FormMessage
 	cases   []oneofCase // FormOneof
@@ -127,6 +129,8 @@ type compiler struct {
 	// bodies compiles the contents of messages. Only that compiler has oneofs: the wrappers of each interface.
 	bodies *compiler
 	oneofs map[reflect.Type][]reflect.Type
+	// omitsHidden leaves out the fields for which isHidden is true, except in messages.
+	omitsHidden bool
 }
 
 // finish finishes all plans.
@@ -185,7 +189,9 @@ func (p *Plan) finish() {
 	p.quick = p.isQuick()
 }
 
-func (c *compiler) fail(path, problem string) error {
+func (c *compiler) fail(path, problem string) error { return typeError(path, problem) }
+
+func typeError(path, problem string) error {
 	return &TypeError{Path: strings.TrimPrefix(path, "."), Problem: problem}
 }
 
@@ -307,6 +313,8 @@ func (c *compiler) structFields(p *Plan, path string) error {
 		switch {
 		case err != nil:
 			return c.fail(at, err.Error())
+		case c.omitsHidden && isHidden(sf):
+			continue
 		case (opt.History || opt.Item) && (opt.Skip || sf.Name == "_"):
 			return c.fail(at, "a field that is not stored cannot be tagged history or item")
 		case (opt.History || opt.Item) && show.Secret(sf.Tag):

@@ -12,6 +12,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/livetag"
 	"github.com/troupe-go/troupe/internal/protomsg"
+	"github.com/troupe-go/troupe/internal/show"
 )
 
 // A Selection has the fields of a struct whose `live` tags name an audience, or a whole protobuf message.
@@ -24,6 +25,8 @@ type selected struct {
 	offset uintptr
 	plan   *Plan
 	reach  *reach // nil unless the type is recursive
+	// hasHidden is true if the type contains a field that updates must omit.
+	hasHidden bool
 }
 
 // An Update is a changed field or map entry; see live.Update.
@@ -36,7 +39,7 @@ type Update struct {
 // Select returns the Selection of a struct type, or a *TypeError.
 func Select(t reflect.Type) (*Selection, error) {
 	s := new(Selection)
-	c := &compiler{prefix: func(string) []byte { return nil }, seen: make(map[reflect.Type]*Plan)}
+	c := &compiler{prefix: func(string) []byte { return nil }, seen: make(map[reflect.Type]*Plan), omitsHidden: true}
 	var root selected
 	if protomsg.Is(t) {
 		root.who = livetag.Owner
@@ -55,7 +58,7 @@ func (s *Selection) add(c *compiler, t reflect.Type, f selected) (err error) {
 	switch {
 	case f.who == livetag.Hidden:
 		return nil
-	case t.Kind() == reflect.Struct && t != timeType && !protomsg.Is(t):
+	case hasFields(t):
 		return s.addFields(c, t, f)
 	case f.who == "":
 		return nil
@@ -66,9 +69,10 @@ func (s *Selection) add(c *compiler, t reflect.Type, f selected) (err error) {
 	}
 	inside := typeSurvey{isOuter: make(map[reflect.Type]bool)}
 	inside.visit(t)
-	if inside.tagged != "" {
-		return c.fail(f.path, inside.tagged+" has a live tag inside a message, map, slice, array or pointer: tag only the field that holds it")
+	if inside.problem != "" {
+		return c.fail(f.path, inside.problem)
 	}
+	f.hasHidden = inside.hasHidden
 	if inside.isRecursive {
 		f.reach = make(reaches).compile(reachKey{typ: t})
 	}
@@ -78,7 +82,7 @@ func (s *Selection) add(c *compiler, t reflect.Type, f selected) (err error) {
 
 func (s *Selection) addFields(c *compiler, t reflect.Type, outer selected) error {
 	return eachNumbered(t, outer.path, func(sf reflect.StructField, _ uint64, path string) error {
-		tag, err := livetag.Parse(sf.Tag.Get("live"), livetag.Tag{Who: outer.who})
+		tag, err := livetag.Of(sf.Tag, livetag.Tag{Who: outer.who})
 		if err != nil {
 			return c.fail(path, err.Error())
 		}
@@ -90,7 +94,8 @@ func (s *Selection) addFields(c *compiler, t reflect.Type, outer selected) error
 type typeSurvey struct {
 	isOuter     map[reflect.Type]bool
 	isRecursive bool
-	tagged      string // a field with a live tag
+	hasHidden   bool
+	problem     string // of a tag
 }
 
 func (s *typeSurvey) visit(t reflect.Type) {
@@ -99,28 +104,35 @@ func (s *typeSurvey) visit(t reflect.Type) {
 		return
 	}
 	s.isOuter[t] = true
-	visitField := func(name string, tag reflect.StructTag, inner reflect.Type) {
-		if tag.Get("live") != "" {
-			s.tagged = t.String() + "." + name
-		}
-		s.visit(inner)
-	}
-	switch m, kind := protomsg.Of(t), t.Kind(); {
+	switch m := protomsg.Of(t); {
 	case m != nil:
 		s.isRecursive = s.isRecursive || m.IsRecursive
 		for _, f := range m.Fields {
-			visitField(f.Name, f.Tag, f.Type)
-		}
-	case kind == reflect.Struct:
-		for f := range t.Fields() {
-			if opt, _ := ormTag(f); f.IsExported() && !opt.Skip {
-				visitField(f.Name, f.Tag, f.Type)
+			if f.Tag.Get("live") != "" || show.Secret(f.Tag) {
+				s.problem = fmt.Sprintf("%v.%s: a live tag or the option secret cannot work inside a protobuf message: keep the value outside of the message", t, f.Name)
 			}
+			s.visit(f.Type)
 		}
-	case kind == reflect.Pointer, kind == reflect.Slice, kind == reflect.Array, kind == reflect.Map:
+	case t.Kind() == reflect.Struct:
+		for f := range t.Fields() {
+			s.visitField(t, f)
+		}
+	case hasElements(t):
 		s.visit(t.Elem())
 	}
 	s.isOuter[t] = false
+}
+
+func (s *typeSurvey) visitField(owner reflect.Type, f reflect.StructField) {
+	switch decision, err := livetag.InElement(f.Tag); {
+	case !f.IsExported():
+	case err != nil:
+		s.problem = fmt.Sprintf("%v.%s: %v", owner, f.Name, err)
+	case decision != livetag.Omit:
+		s.visit(f.Type)
+	case f.Tag.Get("live") != "" || show.Secret(f.Tag):
+		s.hasHidden = true
+	}
 }
 
 // Advance returns the differences between a live value and its shadow, and updates the shadow. It omits a field with
@@ -136,7 +148,7 @@ func (s *Selection) Advance(live, shadow unsafe.Pointer) (updates []Update, err 
 			err = fmt.Errorf("the %v has a pointer cycle", f.plan.Type)
 			continue
 		}
-		list := updateList{updates, f.who}
+		list := updateList{updates, f.who, f.hasHidden}
 		list.value(f.plan, f.path, x, y)
 		updates = list.updates
 		f.plan.Copy(y, x)
@@ -146,17 +158,55 @@ func (s *Selection) Advance(live, shadow unsafe.Pointer) (updates []Update, err 
 
 // An updateList collects the updates within one selected field. In its methods, x is live and y is a shadow.
 type updateList struct {
-	updates []Update
-	who     livetag.Who
+	updates   []Update
+	who       livetag.Who
+	hasHidden bool
 }
 
 // add appends an update. value is invalid for a removal.
 func (l *updateList) add(path string, key any, value reflect.Value) {
 	u := Update{Field: strings.TrimPrefix(path, "."), Key: key, Who: string(l.who)}
-	if value.IsValid() {
+	switch {
+	case !value.IsValid():
+	case l.hasHidden:
+		u.Value = withoutHidden(value).Interface()
+	default:
 		u.Value = value.Interface()
 	}
 	l.updates = append(l.updates, u)
+}
+
+// withoutHidden returns a copy of v in which the hidden fields are zero. The copy shares the protobuf messages of v.
+func withoutHidden(v reflect.Value) reflect.Value {
+	t := v.Type()
+	visible := reflect.New(t).Elem()
+	switch {
+	case v.IsZero():
+	case hasFields(t):
+		for sf, field := range v.Fields() {
+			if sf.IsExported() && !isHidden(sf) {
+				visible.FieldByIndex(sf.Index).Set(withoutHidden(field))
+			}
+		}
+	case !hasElements(t), protomsg.Is(t.Elem()):
+		return v
+	case t.Kind() == reflect.Pointer:
+		visible.Set(reflect.New(t.Elem()))
+		visible.Elem().Set(withoutHidden(v.Elem()))
+	case t.Kind() == reflect.Map:
+		visible.Set(reflect.MakeMapWithSize(t, v.Len()))
+		for key, elem := range v.Seq2() {
+			visible.SetMapIndex(key, withoutHidden(elem))
+		}
+	default:
+		if t.Kind() == reflect.Slice {
+			visible.Set(reflect.MakeSlice(t, v.Len(), v.Len()))
+		}
+		for i := range v.Len() {
+			visible.Index(i).Set(withoutHidden(v.Index(i)))
+		}
+	}
+	return visible
 }
 
 // value adds the updates of a value that differs.
@@ -175,11 +225,11 @@ func (l *updateList) value(p *Plan, path string, x, y unsafe.Pointer) {
 		l.entries(p, path, x, y)
 	case FormPointer:
 		now, was := *(*unsafe.Pointer)(x), *(*unsafe.Pointer)(y)
-		hasFields := p.Elem.Form == FormStruct || p.Elem.Form == FormMessage
+		isStruct := p.Elem.Form == FormStruct || p.Elem.Form == FormMessage
 		switch {
 		case now == nil:
 			l.add(path, nil, reflect.Value{})
-		case was != nil && hasFields:
+		case was != nil && isStruct:
 			l.value(p.Elem, path, now, was)
 		default:
 			l.add(path, nil, p.valueAt(x))

@@ -86,10 +86,10 @@ type member struct {
 
 // sightCompiler creates a Sight. It uses open to reject recursive types.
 type sightCompiler struct {
-	plans compiler
-	sight *Sight
-	open  map[reflect.Type]bool // being compiled
-	edits bool                  // see WithListEdits
+	sight    *Sight
+	open     map[reflect.Type]bool // being compiled
+	edits    bool                  // see WithListEdits
+	released releasedFields        // nil without generated code
 }
 
 // CompileSight returns the Sight of a struct type, or a *TypeError.
@@ -110,10 +110,8 @@ func compileSight(t reflect.Type, edits bool) (*Sight, error) {
 	if t.Kind() != reflect.Struct || t == timeType {
 		return nil, &TypeError{Problem: fmt.Sprintf("only structs can be synchronized, not %s", t)}
 	}
-	c := sightCompiler{
-		plans: compiler{prefix: func(string) []byte { return nil }, seen: make(map[reflect.Type]*Plan)},
-		sight: new(Sight), open: make(map[reflect.Type]bool), edits: edits,
-	}
+	c := sightCompiler{sight: new(Sight), open: make(map[reflect.Type]bool), edits: edits}
+	c.released, _ = reflect.New(t).Interface().(releasedFields)
 	root, err := c.shown(t, fieldContext{group: -1, stored: true})
 	if err != nil {
 		return nil, err
@@ -121,7 +119,6 @@ func compileSight(t reflect.Type, edits bool) (*Sight, error) {
 	if len(c.sight.spots) == 0 {
 		return nil, &TypeError{Problem: fmt.Sprintf("%s has no synchronized fields: tag its fields, as in `live:\"owner\"`", t)}
 	}
-	c.plans.finish()
 	c.sight.root = root
 	c.sight.findRuns()
 	c.sight.size = t.Size()
@@ -149,22 +146,22 @@ type fieldContext struct {
 func (c *sightCompiler) shown(t reflect.Type, in fieldContext) (*value, error) {
 	v := &value{kind: kindStruct}
 	err := eachNumbered(t, in.path, func(sf reflect.StructField, number uint64, path string) error {
-		tag, err := livetag.Parse(sf.Tag.Get("live"), in.tag)
+		tag, err := livetag.Of(sf.Tag, in.tag)
 		if err != nil {
-			return c.plans.fail(path, err.Error())
+			return typeError(path, err.Error())
 		}
 		if tag.Who == livetag.Hidden {
 			return nil
 		}
 		opt, err := ormTag(sf)
 		if err != nil {
-			return c.plans.fail(path, err.Error())
+			return typeError(path, err.Error())
 		}
 		at := fieldContext{in.offset + sf.Offset, path, in.group, tag, in.stored && !opt.Skip, in.secret || show.Secret(sf.Tag)}
 		m := member{number: number, offset: sf.Offset, name: sf.Name, secret: at.secret}
 		if sf.Type.Kind() == reflect.Struct && sf.Type != timeType && tag.Who != livetag.Each {
 			if tag.Steps != 0 || tag.Pack {
-				return c.plans.fail(path, "step and pack are for floats")
+				return typeError(path, "step and pack are for floats")
 			}
 			at.group = int32(len(c.sight.groups))
 			g := group{parent: in.group, tag: number << 3}
@@ -210,20 +207,20 @@ func (c *sightCompiler) spot(t reflect.Type, in fieldContext, number uint64, v *
 func (t *spot) end() uintptr { return t.offset + t.size }
 
 func (c *sightCompiler) spotValue(t reflect.Type, tag livetag.Tag, path string) (*value, error) {
-	v, err := c.value(t, path)
+	v, err := c.value(t, elementContext{path: path, scope: livetag.ScopeOf(tag)})
 	switch {
 	case err != nil:
 		return nil, err
 	case tag.Who == livetag.Each && (v.kind != kindMap || !isPlayerID(t.Key())):
-		return nil, c.plans.fail(path, "each is for maps from player id to value: the key type must be int64 or string")
+		return nil, typeError(path, "each is for maps from player id to value: the key type must be int64 or string")
 	case tag.Pack:
 		elem := v.elem
 		if v.kind != kindArray || elem.kind != kindFloat || v.plan.Len < 2 || v.plan.Len > 4 {
-			return nil, c.plans.fail(path, "pack is for arrays of 2 to 4 floats")
+			return nil, typeError(path, "pack is for arrays of 2 to 4 floats")
 		}
 		v.kind, v.steps = kindPack, cmp.Or(tag.Steps, 1)
 	case tag.Steps != 0 && v.kind != kindFloat:
-		return nil, c.plans.fail(path, "step is for floats")
+		return nil, typeError(path, "step is for floats")
 	case tag.Steps != 0:
 		v.kind, v.steps = kindSteps, tag.Steps
 	}
@@ -231,49 +228,6 @@ func (c *sightCompiler) spotValue(t reflect.Type, tag livetag.Tag, path string) 
 }
 
 func isPlayerID(t reflect.Type) bool { return t.Kind() == reflect.Int64 || t.Kind() == reflect.String }
-
-// value compiles the type of a spot. Within that type, all stored fields are synchronized.
-func (c *sightCompiler) value(t reflect.Type, path string) (*value, error) {
-	p, err := c.plans.compile(t, path)
-	if err != nil {
-		return nil, err
-	}
-	if p.Form == FormMessage {
-		return nil, c.plans.fail(path, livetag.NoMessages)
-	}
-	v := &value{plan: p, kind: kindOf[p.Form], edits: c.edits}
-	if v.kind < kindStruct {
-		return v, nil
-	}
-	if c.open[t] {
-		return nil, c.plans.fail(path, fmt.Sprintf("%s contains itself: recursive types cannot be synchronized", t))
-	}
-	c.open[t] = true
-	defer delete(c.open, t)
-	switch v.kind {
-	case kindStruct:
-		err = eachNumbered(t, path, func(sf reflect.StructField, number uint64, path string) error {
-			if sf.Tag.Get("live") != "" {
-				return c.plans.fail(path, "a live tag inside a map, slice, array or pointer: tag the field that holds it")
-			}
-			if opt, _ := ormTag(sf); opt.Skip {
-				return nil
-			}
-			m := member{number: number, offset: sf.Offset, name: sf.Name, secret: show.Secret(sf.Tag)}
-			m.v, err = c.value(sf.Type, path)
-			v.members = append(v.members, m)
-			return err
-		})
-	case kindMap:
-		if v.key, err = c.value(t.Key(), path+"[key]"); err != nil {
-			return nil, err
-		}
-		v.elem, err = c.value(t.Elem(), path+"[]")
-	default:
-		v.elem, err = c.value(t.Elem(), path+"[]")
-	}
-	return v, err
-}
 
 // eachNumbered calls fn for the exported fields of t with their field numbers. A number comes from
 // the `troupe` tag, or else is the field's position among these fields, from 1.

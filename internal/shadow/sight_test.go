@@ -85,6 +85,19 @@ func TestRefusedTypes(t *testing.T) {
 			} `live:"all"`
 		}{}, "A[].B: a live tag inside"},
 		{struct {
+			A string `live:"owner" troupe:",secret"`
+		}{}, "A: a secret field is not synchronized"},
+		{struct {
+			A map[int8]*struct {
+				B int `live:"inherit" troupe:",secret"`
+			} `live:"all"`
+		}{}, "A[][].B: a secret field is not synchronized"},
+		{struct {
+			A []struct {
+				B int `live:"inherit" orm:"-"`
+			} `live:"all"`
+		}{}, "A[].B: a field of an element cannot be synchronized unless it is stored"},
+		{struct {
 			A struct {
 				B int `live:"all"`
 			} `live:"owner"`
@@ -183,13 +196,13 @@ func TestVersions(t *testing.T) {
 func TestDifferences(t *testing.T) {
 	type item struct {
 		Count int32
-		Note  string `troupe:",secret"`
+		Note  string `live:"reveal" troupe:",secret"`
 		Marks map[string]uint8
 	}
 	type purse struct {
 		Gold  int64              `live:"owner,audit"`
 		Flags struct{ Ban bool } `live:"audit"`
-		Token string             `live:"owner" troupe:",secret"`
+		Token string             `live:"owner,reveal" troupe:",secret"`
 		Bag   map[int32]int32    `live:"owner"`
 		Items map[string]item    `live:"all"`
 		List  []int16            `live:"owner"`

@@ -7,10 +7,22 @@ import (
 
 	"github.com/troupe-go/troupe/internal/livetag"
 	"github.com/troupe-go/troupe/internal/ormtag"
+	"github.com/troupe-go/troupe/internal/protomsg"
 )
 
 func ormTag(sf reflect.StructField) (ormtag.Tag, error) {
 	return ormtag.Parse(sf.Name, sf.Tag.Get("orm"))
+}
+
+// isHidden reports whether clients do not receive a field of an element, whatever the tags around it are.
+func isHidden(sf reflect.StructField) bool {
+	decision, _ := livetag.InElement(sf.Tag) // a bad tag gives Omit
+	return decision == livetag.Omit
+}
+
+// hasFields reports whether the tags of the fields of t apply.
+func hasFields(t reflect.Type) bool {
+	return t.Kind() == reflect.Struct && t != timeType && !protomsg.Is(t)
 }
 
 // audienceOf returns the viewers that see the whole value of a field.

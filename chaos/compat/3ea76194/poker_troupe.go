@@ -536,5 +536,11 @@ func tableEndHandParseArgs(b []byte, m *tableEndHandArgs) error {
 // LiveView returns the number that identifies the view to clients.
 func (*GamblerData) LiveView() int32 { return 1 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*GamblerData) LiveUntagged() []string { return nil }
+
 // LiveView returns the number that identifies the view to clients.
 func (*TableData) LiveView() int32 { return 2 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*TableData) LiveUntagged() []string { return nil }

@@ -935,8 +935,17 @@ func troupeParsePayment(b []byte, m *Payment, depth int) error {
 // LiveView returns the number that identifies the view to clients.
 func (*Creature) LiveView() int32 { return 3 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Creature) LiveUntagged() []string { return nil }
+
 // LiveView returns the number that identifies the view to clients.
 func (*PlayerData) LiveView() int32 { return 1 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*PlayerData) LiveUntagged() []string { return nil }
+
 // LiveView returns the number that identifies the view to clients.
 func (*ZoneData) LiveView() int32 { return 2 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*ZoneData) LiveUntagged() []string { return nil }

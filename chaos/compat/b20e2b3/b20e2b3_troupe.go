@@ -1118,5 +1118,11 @@ func troupeParseSummary(b []byte, m *Summary, depth int) error {
 // LiveView returns the number that identifies the view to clients.
 func (*Account) LiveView() int32 { return 1 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Account) LiveUntagged() []string { return nil }
+
 // LiveView returns the number that identifies the view to clients.
 func (*Creature) LiveView() int32 { return 2 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Creature) LiveUntagged() []string { return nil }

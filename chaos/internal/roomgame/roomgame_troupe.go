@@ -1287,8 +1287,19 @@ func playerPlayParseArgs(b []byte, m *playerPlayArgs) error {
 // LiveView returns the number that identifies the view to clients.
 func (*ArenaData) LiveView() int32 { return 2 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*ArenaData) LiveUntagged() []string { return nil }
+
 // LiveView returns the number that identifies the view to clients.
 func (*MatchData) LiveView() int32 { return 3 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*MatchData) LiveUntagged() []string { return nil }
+
 // LiveView returns the number that identifies the view to clients.
 func (*PlayerData) LiveView() int32 { return 1 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*PlayerData) LiveUntagged() []string {
+	return []string{"Receipts[].Room", "Receipts[].Gone", "Receipts[].Aborted", "Receipts[].Moves"}
+}

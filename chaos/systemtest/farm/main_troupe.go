@@ -1664,8 +1664,14 @@ func troupeParseTool(b []byte, m *Tool, depth int) error {
 // LiveView returns the number that identifies the view to clients.
 func (*Ring) LiveView() int32 { return 2 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Ring) LiveUntagged() []string { return nil }
+
 // LiveView returns the number that identifies the view to clients.
 func (*Stall) LiveView() int32 { return 1 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Stall) LiveUntagged() []string { return nil }
 
 // troupeConstants has the names of constants, by type and value.
 var troupeConstants = map[string]map[string]string{

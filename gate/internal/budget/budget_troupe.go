@@ -966,3 +966,6 @@ func zoneMoveParseArgs(b []byte, m *zoneMoveArgs) error {
 
 // LiveView returns the number that identifies the view to clients.
 func (*Hero) LiveView() int32 { return 1 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Hero) LiveUntagged() []string { return nil }

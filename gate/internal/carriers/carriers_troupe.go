@@ -1436,17 +1436,29 @@ func troupeParsehardvaluesValue(b []byte, m *hardvalues.Value, depth int) error 
 // LiveView returns the number that identifies the view to clients.
 func (*BoothData) LiveView() int32 { return 3 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*BoothData) LiveUntagged() []string { return nil }
+
 // LiveView returns the number that identifies the view to clients.
 func (*GuestData) LiveView() int32 { return 2 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*GuestData) LiveUntagged() []string { return nil }
+
 // LiveView returns the number that identifies the view to clients.
 func (*Seen) LiveView() int32 { return 4 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Seen) LiveUntagged() []string { return nil }
 
 // LiveEvent marks the type as a room.Event.
 func (*Seen) LiveEvent() {}
 
 // LiveView returns the number that identifies the view to clients.
 func (*Shown) LiveView() int32 { return 1 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Shown) LiveUntagged() []string { return nil }
 
 // troupeConstants has the names of constants, by type and value.
 var troupeConstants = map[string]map[string]string{

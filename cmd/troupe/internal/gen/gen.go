@@ -53,15 +53,20 @@ type Options struct {
 	// DevSession identifies the "troupe dev" that runs the generator, if any. Its drafts may change.
 	DevSession string
 
-	withoutHistory bool // for tests: do not read the lock files from git
+	checksGoGenerate bool // see checkVariable
+	withoutHistory   bool // for tests: do not read the lock files from git
 }
+
+// checkVariable adds -check to a go:generate line if it is not empty. A game's test runs such a check at any
+// time, so it does not end the drafts of "troupe dev".
+const checkVariable = "TROUPE_GEN_CHECK"
 
 // ParseFlags reads the command line behind "gen". Usage goes to w.
 func ParseFlags(args []string, w io.Writer) (Options, error) {
-	o := Options{DevSession: os.Getenv(lockhistory.SessionVariable)}
+	o := Options{DevSession: os.Getenv(lockhistory.SessionVariable), checksGoGenerate: os.Getenv(checkVariable) != ""}
 	set := flag.NewFlagSet("troupe gen", flag.ContinueOnError)
 	set.SetOutput(w)
-	set.BoolVar(&o.Check, "check", false, "write nothing; fail if a file is not up to date or the schema changed incompatibly")
+	set.BoolVar(&o.Check, "check", o.checksGoGenerate, "write nothing; fail if a file is not up to date or the schema changed incompatibly")
 	set.BoolVar(&o.Accept, "accept", false, "accept incompatible changes of the wire format and of client access, but not of stored data; use it only when no node or client runs the old code")
 	set.Func("accept-loss", "accept changes that may lose or misread the stored data with these comma-separated `names`, as a refusal prints them", appendNames(&o.AcceptLoss))
 	set.Func("renamed", "confirm that these comma-separated `fields` of stored arguments or constants, such as Prize.Coins, have only changed their names", appendNames(&o.Renamed))
@@ -115,6 +120,10 @@ func Run(ctx context.Context, o Options, stdout, stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
+	err = checkDecisions(units)
+	if err != nil {
+		return err
+	}
 	drafts := openDrafts(ctx, units, o, stderr)
 	files, err := serverFiles(units, o, stderr)
 	if err != nil {
@@ -132,7 +141,7 @@ func Run(ctx context.Context, o Options, stdout, stderr io.Writer) error {
 		return err
 	}
 	err = finish(append(files, clients...), o)
-	if err == nil {
+	if err == nil && !o.checksGoGenerate {
 		drafts.save(units, stderr)
 	}
 	return err
@@ -330,8 +339,11 @@ func finish(files []output, o Options) error {
 			return err
 		}
 	}
-	if stale.Len() > 0 {
-		return fmt.Errorf("%sRun:\n\t%s", &stale, o.command())
+	switch {
+	case stale.Len() == 0:
+		return nil
+	case o.checksGoGenerate: // further go:generate lines may read the files
+		return fmt.Errorf("%sRun:\n\tgo generate ./...", &stale)
 	}
-	return nil
+	return fmt.Errorf("%sRun:\n\t%s", &stale, o.command())
 }

@@ -60,10 +60,10 @@ type ShownPart struct{ Forms, Packed float32 }
 type Views struct {
 	Version  int32             ` + "`live:\"all\"`" + `
 	GetType  string            ` + "`live:\"all\"`" + `
-	Forms    []List            ` + "`live:\"all\"`" + `
-	ViewsState map[string]View` + "`live:\"all\"`" + `
+	Forms    []List            ` + "`live:\"all,whole\"`" + `
+	ViewsState map[string]View` + "`live:\"all,whole\"`" + `
 	Field    struct{ Copy, Bit int32 } ` + "`live:\"all\"`" + `
-	Class    *Changes          ` + "`live:\"all\"`" + `
+	Class    *Changes          ` + "`live:\"all,whole\"`" + `
 	When     *time.Time        ` + "`live:\"all\"`" + `
 	Wait     *time.Duration    ` + "`live:\"all\"`" + `
 	Deep     **int32           ` + "`live:\"all\"`" + `

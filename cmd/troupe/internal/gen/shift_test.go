@@ -25,9 +25,9 @@ type State struct {
 	Word string
 	Phase Phase 'live:"all"'
 	Tool Tool 'live:"all"'
-	Line []Point 'live:"all"'
-	Chat []Remark 'live:"all"'
-	Pen *Point 'live:"all"'
+	Line []Point 'live:"all,whole"'
+	Chat []Remark 'live:"all,whole"'
+	Pen *Point 'live:"all,whole"'
 }
 type Point struct { X, Y float32 }
 type Remark struct { From, Text string }
@@ -48,7 +48,7 @@ func TestOneMistakeGivesOneRefusal(t *testing.T) {
 		{"\tWord", "\tHint string\n\tWord", "because Hint was inserted: old clients would read the wrong value; move Hint behind"},
 		{"\tLine", "\tInk int32 'live:\"all\"'\n\tLine", "because Ink was inserted"},
 		{"Word string", `_ struct{} 'orm:"removed=Word"'`, "keep Word, or keep the numbers with tags: Phase `troupe:\"3\"`, Tool"},
-		{`Line []Point 'live:"all"'`, `_ struct{} 'orm:"removed=Line"'`, "because Line was removed"},
+		{`Line []Point 'live:"all,whole"'`, `_ struct{} 'orm:"removed=Line"'`, "because Line was removed"},
 		{"X, Y", "Z, X, Y", "move Z behind the last field; also in view State, field Line; also in view State, field Pen"},
 		{"at Point, width int32, mood Mood", "mood Mood, at Point, width int32", "Mood moved from number 3 to 1"},
 		{"at Point, width int32, ", "at Point, ", "because Width was removed"},

@@ -232,7 +232,7 @@ const ( red color = "r\"\n"; Color color = "" )
 type Hidden int
 const Rigged Hidden = 1
 //troupe:live 1
-type Face struct{ Paint []struct{ Color color } `+"`live:\"all\"`"+` }
+type Face struct{ Paint []struct{ Color color } `+"`live:\"all,whole\"`"+` }
 //troupe:client
 func (p *Player) Do(context.Context, map[Action]bool) error { return nil }
 func (p *Player) Rig(context.Context, Hidden) error { return nil }

@@ -40,12 +40,22 @@ func File(p *model.Package) (source []byte, err error) {
 	}
 	for _, v := range p.Views {
 		fmt.Fprintf(&e.out, "\n// LiveView returns the number that identifies the view to clients.\nfunc (*%s) LiveView() int32 { return %d }\n", v.Type, v.Number)
+		e.untaggedFields(v)
 		if v.Event {
 			fmt.Fprintf(&e.out, "\n// LiveEvent marks the type as a room.Event.\nfunc (*%s) LiveEvent() {}\n", v.Type)
 		}
 	}
 	writeConstantNames(&e.out, p)
 	return e.file("", kinds)
+}
+
+// untaggedFields prints the method by which a server hides the untagged fields that the generator has not seen.
+func (e *emitter) untaggedFields(v *model.View) {
+	list := "nil"
+	if len(v.Untagged) > 0 {
+		list = fmt.Sprintf("%#v", v.Untagged)
+	}
+	fmt.Fprintf(&e.out, "\n// LiveUntagged returns the released fields of elements that are visible without a live tag.\nfunc (*%s) LiveUntagged() []string { return %s }\n", v.Type, list)
 }
 
 // kinds returns the references and method descriptions of p, and prints the codecs of parameters and results.

@@ -9,6 +9,7 @@ import (
 	"go/types"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/model"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/stored"
@@ -19,11 +20,12 @@ import (
 // troupe's internal/shadow, which compiles the same type when the program runs.
 type viewScanner struct {
 	*scanner
-	pos    token.Position
-	space  bool
-	event  bool
-	audits bool         // there are fields for an audit
-	open   []types.Type // being described
+	pos      token.Position
+	space    bool
+	event    bool
+	audits   bool         // there are fields for an audit
+	open     []types.Type // being described
+	untagged []string     // see model.View.Untagged
 }
 
 // view describes obj, which has the directive with a number.
@@ -41,6 +43,9 @@ func (s *scanner) view(obj *types.TypeName, d directives) *model.View {
 	case hasMethod(named, "LiveView"):
 		s.errs.add(pos, "%s: duplicate name: LiveView would be generated", obj.Name())
 		return nil
+	case hasMethod(named, "LiveUntagged"):
+		s.errs.add(pos, "%s: duplicate name: LiveUntagged would be generated", obj.Name())
+		return nil
 	case d.liveEvent && hasMethod(named, "LiveEvent"):
 		s.errs.add(pos, "%s: duplicate name: LiveEvent would be generated", obj.Name())
 		return nil
@@ -55,7 +60,7 @@ func (s *scanner) view(obj *types.TypeName, d directives) *model.View {
 		s.errs.add(pos, "%s has no synchronized fields: tag its fields, as in `live:\"owner\"`", obj.Name())
 		return nil
 	}
-	return &model.View{Type: obj.Name(), Number: d.view, Space: d.space, Event: d.liveEvent, Members: members, Doc: d.doc, Pos: pos}
+	return &model.View{Type: obj.Name(), Number: d.view, Space: d.space, Event: d.liveEvent, Members: members, Untagged: v.untagged, Doc: d.doc, Pos: pos}
 }
 
 func (v *viewScanner) refuse(path, format string, args ...any) *model.Shown {
@@ -68,7 +73,7 @@ func (v *viewScanner) shown(st *types.Struct, path string, around livetag.Tag) (
 	siblings := make(map[int32]string)
 	v.numbered(st, path, func(f *types.Var, num int32, text reflect.StructTag, path string) {
 		siblings[num] = f.Name()
-		tag, err := livetag.Parse(text.Get("live"), around)
+		tag, err := livetag.Of(text, around)
 		if err != nil {
 			v.refuse(path, "%v", err)
 			return
@@ -99,7 +104,7 @@ func (v *viewScanner) shown(st *types.Struct, path string, around livetag.Tag) (
 			return
 		}
 		v.audits = v.audits || tag.Audit
-		if m.Shape = v.value(f.Type(), path); m.Shape == nil {
+		if m.Shape = v.value(f.Type(), path, livetag.ScopeOf(tag)); m.Shape == nil {
 			return
 		}
 		if tag.Who == livetag.Each && (m.Shape.Kind != model.ShownMap || m.Shape.Key.Kind != model.ShownText && !isInt64(f.Type())) {
@@ -178,8 +183,34 @@ func (v *viewScanner) numbered(st *types.Struct, path string, fn func(f *types.V
 	}
 }
 
-// value describes a type inside of which all is shown that is stored.
-func (v *viewScanner) value(t types.Type, path string) *model.Shown {
+// elementFields describes the fields of a struct inside an element that are not hidden.
+func (v *viewScanner) elementFields(st *types.Struct, path string, around livetag.Scope) (members []*model.Member) {
+	siblings := make(map[int32]string)
+	v.numbered(st, path, func(f *types.Var, num int32, tag reflect.StructTag, path string) {
+		siblings[num] = f.Name()
+		decision, err := livetag.InElement(tag)
+		if err != nil {
+			v.refuse(path, "%v", err)
+		}
+		if decision == livetag.Omit {
+			return
+		}
+		scope := around.With(decision)
+		m := &model.Member{Name: f.Name(), Num: num, Type: f.Type(), Shape: v.value(f.Type(), path, scope), Siblings: siblings}
+		_, m.Path, _ = strings.Cut(path, ".")
+		leavesDecisionToFields := m.Shape != nil && m.Shape.Kind == model.ShownStruct
+		m.IsUntagged = !scope.IsDecided() && !leavesDecisionToFields
+		m.Inherits = scope.Inherits && !scope.IsWhole
+		if m.IsUntagged {
+			v.untagged = append(v.untagged, m.Path)
+		}
+		members = append(members, m)
+	})
+	return members
+}
+
+// value describes the type of a synchronized field, or a type inside it.
+func (v *viewScanner) value(t types.Type, path string, scope livetag.Scope) *model.Shown {
 	switch {
 	case stored.IsMessage(t):
 		return v.refuse(path, livetag.NoMessages)
@@ -203,15 +234,7 @@ func (v *viewScanner) value(t types.Type, path string) *model.Shown {
 		return out
 	case *types.Struct:
 		out.Kind, out.Type = model.ShownStruct, typeName(t)
-		siblings := make(map[int32]string)
-		v.numbered(u, path, func(f *types.Var, num int32, tag reflect.StructTag, path string) {
-			siblings[num] = f.Name()
-			if tag.Get("live") != "" {
-				v.refuse(path, "a live tag inside a map, slice, array or pointer is not allowed: tag the field that holds it")
-			} else if tag.Get("orm") != "-" {
-				out.Members = append(out.Members, &model.Member{Name: f.Name(), Num: num, Type: f.Type(), Shape: v.value(f.Type(), path), Siblings: siblings})
-			}
-		})
+		out.Members = v.elementFields(u, path, scope)
 		return out
 	case *types.Slice:
 		if basic, ok := u.Elem().Underlying().(*types.Basic); ok && basic.Kind() == types.Uint8 {
@@ -225,11 +248,11 @@ func (v *viewScanner) value(t types.Type, path string) *model.Shown {
 		out.Kind, elem = model.ShownPointer, u.Elem()
 	case *types.Map:
 		out.Kind, elem = model.ShownMap, u.Elem()
-		out.Key = v.value(u.Key(), path+", key")
+		out.Key = v.value(u.Key(), path+", key", scope)
 	default:
 		return v.refuse(path, "type %s cannot be synchronized", types.TypeString(t, types.RelativeTo(v.pkg.Types)))
 	}
-	if out.Elem = v.value(elem, path+"[]"); out.Elem == nil {
+	if out.Elem = v.value(elem, path+"[]", scope.OfElements()); out.Elem == nil {
 		return nil
 	}
 	return out

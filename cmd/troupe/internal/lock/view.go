@@ -23,6 +23,8 @@ type View struct {
 	Retired []string `json:"retired,omitempty"`
 	// Lists has the lengths of the lists in a field, from the outside in, such as "[][6]". Earlier releases did not write it.
 	Lists map[string]string `json:"lists,omitempty"`
+	// Inherited lists the fields of elements that are visible only while they have the tag inherit.
+	Inherited []string `json:"inherited,omitempty"`
 
 	structs map[string]viewStruct // by prefix, such as "13."; only in a lock from Of
 }
@@ -68,6 +70,9 @@ func (v *View) add(prefix, structName string, members []*model.Member) {
 	for _, m := range members {
 		path := fmt.Sprint(prefix, m.Num)
 		v.Fields[path] = Field{Name: m.Name, Type: typeOf(m.Shape)}
+		if m.Inherits {
+			v.Inherited = append(v.Inherited, path)
+		}
 		if lengths := lengthsOf(m.Shape); lengths != "" {
 			v.Lists[path] = lengths
 		}

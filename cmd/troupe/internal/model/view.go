@@ -14,8 +14,10 @@ type View struct {
 	Space   bool   // clients see many of them, in a live.Space
 	Event   bool   // clients receive each value once, from a room
 	Members []*Member
-	Doc     string
-	Pos     token.Position
+	// Untagged has the paths of the members with IsUntagged, such as "Coins[].X".
+	Untagged []string
+	Doc      string
+	Pos      token.Position
 }
 
 // A Member is a field of a view, or of a struct inside it.
@@ -27,6 +29,12 @@ type Member struct {
 	Doc   string
 	// Siblings has all numbered fields of the member's struct, including those that clients do not receive.
 	Siblings map[int32]string
+	// IsUntagged marks a field of an element that no tag makes visible. Only the lock file can decide for it.
+	IsUntagged bool
+	// Inherits marks a field of an element that is visible because of the tag inherit.
+	Inherits bool
+	// Path is that of View.Untagged, for a field of an element.
+	Path string
 }
 
 // ShownKind is how a value of a view travels; see troupe's internal/shadow.

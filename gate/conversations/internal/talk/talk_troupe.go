@@ -680,8 +680,21 @@ func troupeParseLine(b []byte, m *Line, depth int) error {
 // LiveView returns the number that identifies the view to clients.
 func (*Beast) LiveView() int32 { return 4 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Beast) LiveUntagged() []string { return nil }
+
 // LiveView returns the number that identifies the view to clients.
 func (*Nested) LiveView() int32 { return 5 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Nested) LiveUntagged() []string {
+	return []string{"Slots[][].Name", "Slots[][].Power", "Slots[][].Marks", "Pair[].Name", "Pair[].Power", "Pair[].Marks", "Owners[][].Name", "Owners[][].Power", "Owners[][].Marks"}
+}
+
 // LiveView returns the number that identifies the view to clients.
 func (*Sample) LiveView() int32 { return 3 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Sample) LiveUntagged() []string {
+	return []string{"Parts[].Name", "Parts[].Power", "Parts[].Marks", "List[].Name", "List[].Power", "List[].Marks", "Best[].Name", "Best[].Power", "Best[].Marks"}
+}

@@ -143,7 +143,7 @@ func (r CasinoRef) StepAddChips(seat room2.Seat, gold int64) troupe.Step {
 
 // AddCount calls the handler Casino.AddCount and waits for its reply.
 //
-// AddCount is the step of a game that does not use stakes. It panics for a negative amount.
+// AddCount is a step that does not call PayIn. It panics for a negative amount.
 func (r CasinoRef) AddCount(ctx context.Context, gold int64, seat room2.Seat) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &casinoAddCount, casinoAddCountArgs{Gold: gold, Seat: seat})
 	return err
@@ -3553,14 +3553,26 @@ func tableLayParseReply(b []byte, m *tableLayReply) error {
 // LiveView returns the number that identifies the view to clients.
 func (*Car) LiveView() int32 { return 4 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Car) LiveUntagged() []string { return nil }
+
 // LiveView returns the number that identifies the view to clients.
 func (*CasinoData) LiveView() int32 { return 6 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*CasinoData) LiveUntagged() []string { return nil }
 
 // LiveView returns the number that identifies the view to clients.
 func (*Fighter) LiveView() int32 { return 8 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Fighter) LiveUntagged() []string { return nil }
+
 // LiveView returns the number that identifies the view to clients.
 func (*Hit) LiveView() int32 { return 9 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Hit) LiveUntagged() []string { return nil }
 
 // LiveEvent marks the type as a room.Event.
 func (*Hit) LiveEvent() {}
@@ -3568,14 +3580,31 @@ func (*Hit) LiveEvent() {}
 // LiveView returns the number that identifies the view to clients.
 func (*PlayerData) LiveView() int32 { return 1 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*PlayerData) LiveUntagged() []string { return nil }
+
 // LiveView returns the number that identifies the view to clients.
 func (*QuizData) LiveView() int32 { return 5 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*QuizData) LiveUntagged() []string { return nil }
 
 // LiveView returns the number that identifies the view to clients.
 func (*RaceData) LiveView() int32 { return 3 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*RaceData) LiveUntagged() []string {
+	return []string{"Events[].Seat", "Events[].Status", "Events[].Aborted"}
+}
+
 // LiveView returns the number that identifies the view to clients.
 func (*RingData) LiveView() int32 { return 7 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*RingData) LiveUntagged() []string { return nil }
+
 // LiveView returns the number that identifies the view to clients.
 func (*TableData) LiveView() int32 { return 2 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*TableData) LiveUntagged() []string { return []string{"Hands[].Cards"} }

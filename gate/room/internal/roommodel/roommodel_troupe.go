@@ -1696,5 +1696,11 @@ func tableCountParseArgs(b []byte, m *tableCountArgs) error {
 // LiveView returns the number that identifies the view to clients.
 func (*PlayerData) LiveView() int32 { return 1 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*PlayerData) LiveUntagged() []string { return nil }
+
 // LiveView returns the number that identifies the view to clients.
 func (*State) LiveView() int32 { return 2 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*State) LiveUntagged() []string { return []string{"Hands[].Owner"} }

@@ -890,11 +890,17 @@ func duelRigParseArgs(b []byte, m *duelRigArgs) error {
 // LiveView returns the number that identifies the view to clients.
 func (*Raise) LiveView() int32 { return 13 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Raise) LiveUntagged() []string { return nil }
+
 // LiveEvent marks the type as a room.Event.
 func (*Raise) LiveEvent() {}
 
 // LiveView returns the number that identifies the view to clients.
 func (*Table) LiveView() int32 { return 12 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Table) LiveUntagged() []string { return nil }
 
 // troupeConstants has the names of constants, by type and value.
 var troupeConstants = map[string]map[string]string{

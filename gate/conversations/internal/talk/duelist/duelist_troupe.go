@@ -318,3 +318,6 @@ func duelistBorrowParseArgs(b []byte, m *duelistBorrowArgs) error {
 
 // LiveView returns the number that identifies the view to clients.
 func (*Profile) LiveView() int32 { return 11 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Profile) LiveUntagged() []string { return nil }

@@ -1920,5 +1920,11 @@ func tableBetParseArgs(b []byte, m *tableBetArgs) error {
 // LiveView returns the number that identifies the view to clients.
 func (*State) LiveView() int32 { return 4 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*State) LiveUntagged() []string { return nil }
+
 // LiveView returns the number that identifies the view to clients.
 func (*Wallet) LiveView() int32 { return 3 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Wallet) LiveUntagged() []string { return nil }
