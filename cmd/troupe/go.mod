@@ -31,6 +31,9 @@ require (
 	golang.org/x/tools v0.54.0
 )
 
+// The go:generate lines of the starters also run in this module.
+tool github.com/troupe-go/troupe/cmd/troupe
+
 replace github.com/troupe-go/troupe => ../..
 
 replace github.com/troupe-go/troupe/table/xlsx => ../../table/xlsx

@@ -86,6 +86,17 @@ func TestEndOfDrafts(t *testing.T) {
 	}
 }
 
+func TestCheckOfATestKeepsDrafts(t *testing.T) {
+	long(t)
+	w := newInn(t)
+	_, err := w.save("a", "Gold int64", "Gold int64; Lvel int32")
+	require.NoError(t, err)
+	t.Setenv("TROUPE_GEN_CHECK", "1")
+	w.mustGen("./inn")
+	_, err = w.save("a", "Lvel", "Level")
+	require.NoError(t, err)
+}
+
 func TestUncommittedFieldNeedsNoTag(t *testing.T) {
 	long(t)
 	t.Parallel()

@@ -20,7 +20,10 @@ import (
 	"github.com/troupe-go/troupe/troupetest"
 )
 
-// The tests play on a cluster with real clients. Time is virtual, so sleeping takes no real time.
+// TestGeneratedCode fails if "go generate ./..." has not run since a change of a handler, a directive or a stored struct.
+func TestGeneratedCode(t *testing.T) { troupetest.CheckGenerated(t) }
+
+// The other tests play on a cluster with real clients. Time is virtual, so sleeping takes no real time.
 
 func TestOpenArena(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -131,8 +134,6 @@ func TestBadInput(t *testing.T) {
 		refused(t, ann.Walk(t.Context(), 1, 1, 0), room.ErrNoSeat)
 		must(t, ann.PlayPrivate(t.Context()))
 		await(t, "the match", ann.running)
-		refused(t, ann.Walk(t.Context(), 1, float32(math.NaN()), 0), game.ErrBadDirection)
-		refused(t, ann.Walk(t.Context(), 1, 0, float32(math.Inf(-1))), game.ErrBadDirection)
 
 		time.Sleep(time.Second) // standing saves up no steps
 		from := ann.Runner().Pos

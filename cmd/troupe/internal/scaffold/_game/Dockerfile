@@ -4,6 +4,8 @@
 FROM golang:1.27 AS build
 WORKDIR /src
 COPY . .
+# This changes no file. It fails if the generated code is out of date.
+RUN CGO_ENABLED=0 GOFLAGS="-trimpath $GOFLAGS" TROUPE_GEN_CHECK=1 go generate -run "troupe gen" ./...
 RUN CGO_ENABLED=0 go build -trimpath -tags timetzdata -o /out/mygame . && \
 	CGO_ENABLED=0 go build -trimpath -o /out/troupe github.com/troupe-go/troupe/cmd/troupe
 RUN mkdir /data

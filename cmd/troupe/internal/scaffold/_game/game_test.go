@@ -19,6 +19,9 @@ import (
 	"github.com/troupe-go/troupe/troupetest"
 )
 
+// TestGeneratedCode fails if "go generate ./..." has not run since a change of a handler, a directive or a stored struct.
+func TestGeneratedCode(t *testing.T) { troupetest.CheckGenerated(t) }
+
 // TestHire plays on a cluster with real clients. Time is virtual, so sleeping takes no real time.
 func TestHire(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

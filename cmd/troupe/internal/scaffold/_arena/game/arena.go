@@ -9,7 +9,6 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/room"
 )
 
@@ -34,11 +33,11 @@ const (
 //
 //troupe:live 2
 type ArenaData struct {
-	Room      room.Info    `live:"all"` // the players' names and presence, and whether the match is over
-	Scores    []int32      `live:"all"` // by seat
-	Coins     [coins]Point `live:"all"`
-	Countdown int32        `live:"all"` // seconds until the start
-	Seconds   int32        `live:"all"` // of play that are left
+	Room      room.Info    `live:"all"`       // the players' names and presence, and whether the match is over
+	Scores    []int32      `live:"all"`       // by seat
+	Coins     [coins]Point `live:"all,whole"` // whole: with all fields of Point
+	Countdown int32        `live:"all"`       // seconds until the start
+	Seconds   int32        `live:"all"`       // of play that are left
 	Ticks     int32        // the clock: unlike the time of day, it stops during a deploy
 	Runners   []*Runner    // by seat; synchronized by Rules.Spaces
 	Endless   bool         `live:"all"` // an open arena: players come and go, and there is no clock
@@ -66,9 +65,6 @@ type Step struct {
 	Number int32
 	Dir    [2]float32 // at most 1 long
 }
-
-// ErrBadDirection reaches the client with its code and text.
-var ErrBadDirection = &troupe.UserError{Code: 1, Text: "a direction needs two finite numbers"}
 
 // Arena is the actor of one match. It handles one command or tick at a time, so it needs no locks.
 type Arena struct {
@@ -117,9 +113,6 @@ func (a *Arena) join(seat room.Seat, p room.Entrant[Ticket]) error {
 //troupe:client
 func (a *Arena) Walk(_ context.Context, seat room.Seat, number int32, x, y float32) error {
 	length := max(math.Hypot(float64(x), float64(y)), 1)
-	if math.IsNaN(length) || math.IsInf(length, 0) {
-		return ErrBadDirection
-	}
 	r := a.Doc.Data.Runners[seat]
 	if len(r.Steps) == maxBacklog {
 		r.Steps = r.Steps[1:]
