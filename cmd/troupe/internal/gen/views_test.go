@@ -164,7 +164,7 @@ func TestLengthsOfSynchronizedListsAreLocked(t *testing.T) {
 	w.edit(innFile, "Mood int32", "Mood [][2]int32")
 	w.mustGen("-accept", "./inn")
 	w.write(innLock, regexp.MustCompile(`,\s+"lists": {[^}]*}`).ReplaceAllString(w.read(innLock), "")) // as a release has written it
-	w.mustGen("-check", "./inn")
+	w.refused("is not up to date", "-check", "./inn")
 	w.mustGen("./inn")
 	for _, change := range [][]string{{"[][2]", "[][6]"}, {"[][6]", "[3][6]"}, {"[3][6]", "[3][]"}} {
 		w.edit(innFile, change...)
