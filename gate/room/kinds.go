@@ -5,8 +5,6 @@
 package room
 
 import (
-	"encoding"
-	"encoding/json"
 	"fmt"
 	"reflect"
 	"strings"
@@ -14,6 +12,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/protomsg"
+	"github.com/troupe-go/troupe/internal/userjson"
 	"github.com/troupe-go/troupe/internal/wire"
 )
 
@@ -138,9 +137,7 @@ func fieldOf[F any](s *service, data any) *F {
 
 // checkJSON reports the parts of a type that encoding/json would refuse, or omit without an error.
 func checkJSON(t reflect.Type, seen map[reflect.Type]bool) error {
-	p := reflect.PointerTo(t)
-	encodesItself := p.Implements(reflect.TypeFor[json.Marshaler]()) || p.Implements(reflect.TypeFor[encoding.TextMarshaler]())
-	if seen[t] || encodesItself || protomsg.Is(t) {
+	if seen[t] || userjson.HasMarshaler(t) || protomsg.Is(t) {
 		return nil
 	}
 	seen[t] = true
