@@ -59,9 +59,8 @@ func TestNodesDie(t *testing.T) {
 			}
 			slices.Sort(points)
 			require.Equal(t, me.Points, points[4-r.Place])
-			if me.Points > 0 {
-				require.Equal(t, bots.Standing{Name: me.Name, Points: me.Points}, r.Top[r.Place-1])
-			}
+			require.Len(t, r.Top, 4)
+			require.Equal(t, bots.Standing{Name: me.Name, Points: me.Points}, r.Top[r.Place-1])
 		}
 		require.Positive(t, total)
 	})

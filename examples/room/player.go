@@ -70,9 +70,7 @@ func (p *Player) Ranking(ctx context.Context) (Ranking, error) {
 	own, err := allTime.Rank(ctx, p, p.Ref(), 0)
 	r := Ranking{Place: own.Own.Rank, Players: own.Total}
 	for _, e := range top.Entries {
-		if e.Score > 0 {
-			r.Top = append(r.Top, Standing{Name: e.Label, Points: e.Score})
-		}
+		r.Top = append(r.Top, Standing{Name: e.Label, Points: e.Score})
 	}
 	return r, err
 }

@@ -1,21 +1,13 @@
 // SPDX-License-Identifier: MIT
 
-// The form that covers the board outside a running game.
+// The form that covers the board outside a running game, and for a question.
 
-import { StatusError } from "@troupe/client";
+import { actionButton, actions, perform, type Action } from "./action.js";
 import { $, el } from "./dom.js";
+import type { Ending } from "./ending.js";
+import { rescueFocus } from "./keyboard.js";
 import { account, connection, gameView, inGame, isComputer, nameOf, player, playerView } from "./server.js";
 import { words } from "./words.js";
-
-/** The texts for the codes of errors in data.go and in package room. */
-const refusals: Record<number, string> = {
-  1: words.badName,
-  1_001_002: words.notReady,
-  1_001_005: words.noParty,
-  1_001_006: words.full,
-  1_001_007: words.notReady,
-  1_001_010: words.tooMany,
-};
 
 const form = $("card") as HTMLFormElement;
 const name = el("input", { id: "name", maxLength: 16, required: true, placeholder: words.name, autocomplete: "off" });
@@ -23,20 +15,9 @@ const code = el("input", { id: "code", maxLength: 32, required: true, placeholde
 const members = el("ul", { id: "members" });
 const problem = el("p", { id: "problem", role: "alert" });
 
-let entersCode = false, shown = "", shownMembers = "";
+let entersCode = false, asksToGiveUp = false, shown = "", shownMembers = "";
 
-type Action = () => unknown;
-
-/** perform shows the error of an action on the card. */
-async function perform(action: Action): Promise<void> {
-  problem.textContent = "";
-  try {
-    await action();
-  } catch (err) {
-    problem.textContent = (err instanceof StatusError && refusals[err.user]) || words.failed;
-  }
-  drawCard();
-}
+export function askToGiveUp(): void { asksToGiveUp = true; }
 
 /** named returns an action that first saves the name from the form. */
 const named = (action: Action): Action => async () => {
@@ -50,15 +31,14 @@ function submit(text: string, action: Action): HTMLElement {
     event.preventDefault();
     void perform(action);
   };
-  return el("button", { textContent: text });
+  return actionButton(text);
 }
 
-const link = (text: string, action: Action): HTMLElement => el("button", { type: "button", textContent: text, onclick: () => perform(action) });
 const title = (text: string): HTMLElement => el("h2", { textContent: text });
 
 function afterGame(): HTMLElement[] {
   const again = () => gameView.state.room.mode === "friends" ? player.playWithFriends() : player.play();
-  return [submit(words.again, again), el("nav", {}, link(words.home, () => player.leave()))];
+  return [submit(words.again, again), el("nav", {}, actionButton(words.home, () => player.leave()))];
 }
 
 function results(): HTMLElement[] {
@@ -70,33 +50,55 @@ function results(): HTMLElement[] {
   return [title(own.fields === most ? asFirst : otherwise), el("table", {}, ...rows)];
 }
 
+function ended(ending: Ending): HTMLElement[] {
+  const reload = () => location.reload();
+  switch (ending.cause) {
+    case "elsewhere":
+      return [title(words.elsewhere), submit(words.here, reload)];
+    case "outdated":
+      return [title(words.outdated), submit(words.reload, reload)];
+    case "unknownAccount":
+      return [title(words.refused), submit(words.newGuest, () => account.do("guest").then(reload))];
+    case "banned":
+      return [title(ending.until ? words.bannedUntil(ending.until) : words.banned), el("p", {}, ending.reason), submit(words.tryAgain, reload)];
+    case "deleted":
+      return [title(words.deleted(ending.at)), submit(words.undelete, () => account.do("undelete").then(reload))];
+    case "other":
+      return [title(words.ended), submit(words.tryAgain, reload)];
+  }
+}
+
 const cards = {
   home: () => [
     title(words.motto), el("p", {}, words.rules), name, submit(words.play, named(() => player.play())),
-    el("nav", {}, link(words.invite, named(() => player.createParty())), link(words.haveCode, () => { entersCode = true; })),
+    el("nav", {}, actionButton(words.invite, named(() => player.createParty())), actionButton(words.haveCode, () => { entersCode = true; })),
   ],
   join: () => [
     title(words.haveCode), name, code, submit(words.join, named(() => player.joinParty(code.value))),
-    el("nav", {}, link(words.home, () => { entersCode = false; })),
+    el("nav", {}, actionButton(words.home, () => { entersCode = false; })),
   ],
   party: () => [
     el("p", { id: "invitation" }, playerView.state.at.party.code.replace(/^.{5}/, "$&-")), el("p", {}, words.share), members,
     submit(words.start, () => player.playWithFriends()),
-    el("nav", {}, link(words.together, () => player.play()), link(words.leaveParty, () => player.leaveParty())),
+    el("nav", {}, actionButton(words.together, () => player.play()), actionButton(words.leaveParty, () => player.leaveParty())),
   ],
   waiting: () => [title(words.waiting), el("p", { id: "starts" }, words.starts), submit(words.cancel, () => player.leave())],
   over: () => [...results(), ...afterGame()],
   aborted: () => [title(words.aborted), el("p", {}, words.noPoints), ...afterGame()],
   lostSeat: () => [title(words.lostSeat), el("p", {}, words.noPoints), ...afterGame()],
-  ended: () => [title(words.ended), submit(words.here, () => location.reload())],
-  refused: () => [title(words.refused), submit(words.newGuest, () => account.do("guest").then(() => location.reload()))],
+  giveUp: () => [
+    title(words.giveUp), el("p", {}, words.giveUpCost), submit(words.stay, () => { asksToGiveUp = false; }),
+    el("nav", {}, actionButton(words.leave, () => player.leave())),
+  ],
+  ended: () => ended(connection.ending!),
   none: () => [],
 } satisfies Record<string, () => HTMLElement[]>;
 
 function chooseCard(): keyof typeof cards {
   const { at } = playerView.state, { room } = gameView.state;
-  if (connection.state === "ended" || connection.state === "refused") return connection.state;
+  if (connection.state === "ended") return connection.ending ? "ended" : "none";
   if (at.searching) return "waiting";
+  if (at.playing && asksToGiveUp && !room.over) return "giveUp";
   if (at.playing || !playerView.shown) return "none";
   if (inGame()) {
     if (room.aborted) return "aborted";
@@ -115,7 +117,7 @@ function drawMembers(): void {
     const note = !m.present ? words.absent : m.busy ? words.busy : "";
     const row = el("li", {}, el("span", { className: "name" }, m.name || words.guest), el("small", {}, m.self ? words.you : note));
     if (all[0]!.self && !m.self) {
-      row.append(Object.assign(link("✕", () => player.removeFromParty(m.id)), { title: words.remove, ariaLabel: words.remove }));
+      row.append(Object.assign(actionButton("✕", () => player.removeFromParty(m.id)), { title: words.remove, ariaLabel: words.remove }));
     }
     return row;
   }));
@@ -126,11 +128,19 @@ export function drawCard(): void {
   const next = chooseCard();
   form.hidden = next === "none";
   drawMembers();
-  if (next === shown) return;
-  shown = next;
-  entersCode &&= next === "join";
-  problem.textContent = playerView.state.at.expired && (next === "home" || next === "party") ? words.expired : "";
-  form.replaceChildren(...cards[next](), problem);
+  if (next !== shown) {
+    shown = next;
+    entersCode &&= next === "join";
+    asksToGiveUp &&= next === "giveUp";
+    actions.problem = playerView.state.at.expired && (next === "home" || next === "party") ? words.expired : "";
+    form.replaceChildren(...cards[next](), problem);
+    if (!form.hidden) rescueFocus(form); // not a button, because the player may be pressing Enter
+  }
+  problem.textContent = actions.problem;
 }
+
+addEventListener("keydown", (e) => {
+  if (e.key === "Escape" && asksToGiveUp) void perform(() => { asksToGiveUp = false; });
+});
 
 playerView.on((s) => s.name, () => { name.value = playerView.state.name; });

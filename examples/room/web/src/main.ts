@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: MIT
 
+import { actionButton, actions } from "./action.js";
 import { drawBoard, makeBoard } from "./board.js";
-import { drawCard } from "./card.js";
+import { askToGiveUp, drawCard } from "./card.js";
 import { $, el } from "./dom.js";
 import { Status } from "./game.js";
+import { rescueFocus } from "./keyboard.js";
 import { COLOURS, demo, isFree, wins } from "./rules.js";
 import { as, client, connection, game, gameView, inGame, isComputer, nameOf, player, playerView } from "./server.js";
 import "./style.css";
@@ -16,12 +18,13 @@ const TURN_MS = 20_000, MAX_MISSED = 2;
 let picking = false, hovered = -1;
 
 /** ask draws the page when a call has ended. It only logs an error, because the views show the current state. */
-const ask = (call: Promise<unknown>) => void call.catch((err: Error) => console.info(err.message)).finally(draw);
+const ask = (call: Promise<unknown>) => void call.catch(console.info).finally(draw);
 
 function draw(): void {
   const { room, board, sides, turn } = gameView.state, { at } = playerView.state;
+  drawCard();
   const running = inGame() && !room.over, playing = running && at.playing && connection.state !== "ended";
-  const myTurn = playing && turn === at.seat && !picking;
+  const isCovered = !$("card").hidden, myTurn = playing && turn === at.seat && !picking && !isCovered;
   document.body.className = playing ? "playing" : "resting";
   document.title = myTurn ? `● ${words.yourTurn}` : words.title;
   $("trouble").hidden = connection.state !== "offline";
@@ -31,13 +34,26 @@ function draw(): void {
     const hint = myTurn && hovered >= 0 ? wins(board, at.seat, hovered) : undefined;
     drawBoard(board, at.seat, sides.map((_, i) => i === at.seat ? "★" : isComputer(i) ? "⚙" : [...nameOf(i)][0]!), hint);
   }
-  const away = playing && (sides[at.seat]?.missed ?? 0) >= MAX_MISSED;
-  $("line").replaceChildren(...(!playing ? [] : away ? [words.away, " ", back] : [turn === at.seat ? words.yourTurn : words.turn(nameOf(turn))]));
+  drawLine(playing);
   drawColours(playing, myTurn);
-  drawCard();
+  leave.hidden = !playing || isCovered;
+  if (isCovered && playing) rescueFocus($("card"));
+  if (myTurn) rescueFocus(buttons.find((button) => !button.disabled));
 }
 
-const back = el("button", { type: "button", textContent: words.back, onclick: () => ask(game.back()) });
+const lineText = el("span"), back = actionButton(words.back, () => game.back());
+const leave = Object.assign(actionButton(words.leave, askToGiveUp), { id: "leave" });
+
+/** drawLine shows whose turn it is. */
+function drawLine(playing: boolean): void {
+  const { sides, turn } = gameView.state, { seat } = playerView.state.at;
+  const away = playing && (sides[seat]?.missed ?? 0) >= MAX_MISSED;
+  if (!away) back.remove();
+  else if (!back.isConnected) lineText.after(back);
+  if (!playing) lineText.textContent = "";
+  else if (away) lineText.textContent = actions.problem || words.away;
+  else lineText.textContent = turn === seat ? words.yourTurn : words.turn(nameOf(turn));
+}
 
 /** drawSides reuses its elements, so that the animation of the turn timers continues. */
 function drawSides(playing: boolean): void {
@@ -64,7 +80,8 @@ function drawClock(): void {
 
 const buttons = Array.from({ length: COLOURS }, (_, colour) => el("button", {
   type: "button", className: `c${colour}`, title: words.colours[colour]!,
-  onclick: () => {
+  onclick: (e) => {
+    if (e.detail === 2) return; // a double click is one move, even if the next turn begins at once
     picking = true;
     hovered = -1;
     ask(game.pick(gameView.state.moves, colour).catch((err) => { picking = false; throw err; }));
@@ -76,7 +93,7 @@ const buttons = Array.from({ length: COLOURS }, (_, colour) => el("button", {
 
 function drawColours(playing: boolean, myTurn: boolean): void {
   const { board, sides } = gameView.state;
-  $("colours").hidden = $("leave").hidden = !playing;
+  $("colours").hidden = !playing;
   buttons.forEach((button, colour) => {
     const free = playing && isFree(board, sides.length, colour);
     const won = free ? wins(board, playerView.state.at.seat, colour).size : 0;
@@ -97,16 +114,16 @@ async function drawRanking(): Promise<void> {
 }
 
 makeBoard($("board"));
+$("line").append(lineText);
 $("colours").append(...buttons);
+$("colours").after(leave);
 $("side").append(el("h2", {}, words.ranking), ranking, ...(as ? [] : [el("a", { href: "?as=2", target: "_blank" }, words.friend)]));
 $("trouble").textContent = words.offline;
 document.querySelector("h1")!.textContent = words.title;
-$("leave").textContent = words.leave;
-$("leave").onclick = () => ask(player.leave());
 $("language").textContent = words.other;
 $("language").onclick = otherLanguage;
 
-connection.onChange = draw;
+connection.onChange = actions.onChange = draw;
 for (const view of [playerView, gameView]) view.subscribe(draw);
 gameView.on((s) => s.moves, () => { picking = false; draw(); });
 playerView.on((s) => s.games, () => ask(drawRanking())); // now, and after each game

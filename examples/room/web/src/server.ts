@@ -3,6 +3,7 @@
 // The connection to the server, and the state that it synchronizes.
 
 import { Account, Client, Views } from "@troupe/client";
+import { findEnding, type Ending } from "./ending.js";
 import { GameClient, GameDataView, PlayerClient, PlayerDataView, Status } from "./game.js";
 import { words } from "./words.js";
 
@@ -21,17 +22,21 @@ export const account = new Account({
   },
 });
 
-/** The state is "refused" if the client has ended without a session, for example after the deletion of the database. */
-export const connection: { state: "online" | "offline" | "ended" | "refused"; onChange?: () => void } = { state: "online" };
-let hadSession = false;
+/** ending is set shortly after the state has become "ended". */
+export const connection: { state: "online" | "offline" | "ended"; ending?: Ending; onChange?: () => void } = { state: "online" };
+
+async function end(why: string): Promise<void> {
+  connection.state = "ended";
+  connection.ending = await findEnding(why, account);
+  connection.onChange?.();
+}
 
 export const client = new Client({
   login: account.login,
   onPush: (push) => { views.take(push); },
-  onState: ({ state }) => {
-    hadSession ||= state === "connected";
-    if (state === "ended") connection.state = hadSession ? "ended" : "refused";
-    else connection.state = state === "disconnected" ? "offline" : "online";
+  onState: (s) => {
+    if (s.state === "ended") void end(s.why);
+    else connection.state = s.state === "disconnected" ? "offline" : "online";
     connection.onChange?.();
   },
 });

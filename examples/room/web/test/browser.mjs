@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// The game in a real browser: two players, one of them on a phone, play through a reload, a lost
+// The game in a real browser: two players, one of them on a phone in the local network, play through a reload, a lost
 // network, a deploy, a crash and a takeover by a second tab. They then play again by an invitation code.
 //
 //   node test/browser.mjs
@@ -21,6 +21,9 @@ import { chromium } from "playwright-core";
 const { SHOTS: shots, CHROMIUM: executablePath = "/usr/bin/chromium" } = process.env;
 const dir = mkdtempSync(join(tmpdir(), "room-")), program = join(dir, "room");
 execFileSync("go", ["build", "-ldflags=-s -w", "-o", program, "."], { cwd: fileURLToPath(new URL("../..", import.meta.url)), stdio: "inherit" });
+
+/** Chromium maps this name to loopback. A page there has no secure context, as on another machine. */
+const OTHER_MACHINE = "game.test";
 
 let game, gamePort, adminURL;
 
@@ -143,19 +146,75 @@ async function post(url, body) {
   return JSON.parse(text);
 }
 
+async function accountOf(page) {
+  const token = await page.evaluate(() => localStorage.getItem(`spill troupe.account ${location.href}`));
+  return (await post(`http://127.0.0.1:${gamePort}/account/info`, { token })).account;
+}
+
 /** abort aborts the game of a page's player, as an operator does in the console. */
 async function abort(page) {
-  const token = await page.evaluate(() => localStorage.getItem(`spill troupe.account ${location.href}`));
-  const { account } = await post(`${page.url()}account/info`, { token });
-  await post(`${adminURL}api/call`, { ref: `player/${account.characters[0].player}`, method: "AbortRoom", why: "a test" });
+  const { characters } = await accountOf(page);
+  await post(`${adminURL}api/call`, { ref: `player/${characters[0].player}`, method: "AbortRoom", why: "a test" });
 }
+
+/** idle waits until the page accepts the next action. */
+const idle = (page) => page.waitForSelector("[aria-disabled=true]", { state: "detached" });
+
+/** outOfSight returns the parts that a player cannot see without scrolling. */
+const outOfSight = (page) => page.$$eval("#seats, #board, #line, #colours, #leave, #card", (all) => all.filter((e) => {
+  const r = e.getBoundingClientRect();
+  return r.left < 0 || r.right > innerWidth || r.top + scrollY < 0 || r.bottom + scrollY > innerHeight;
+}).map((e) => e.id));
+
+/** fitsSmallPhones checks the present screen of the phone at other sizes. */
+async function fitsSmallPhones(page, name) {
+  for (const [width, height] of [[667, 375], [568, 320], [320, 568]]) {
+    await page.setViewportSize({ width, height });
+    await page.waitForFunction((width) => innerWidth === width, width);
+    await shot(page, `${name}-${width}x${height}`);
+    assert.deepEqual(await outOfSight(page), [], `${name} at ${width} x ${height}`);
+  }
+  await page.setViewportSize(phone.viewport);
+}
+
+/** contrast returns the contrast ratio of an element's text and the page's background, as WCAG defines it. */
+const contrast = (page, selector) => page.$eval(selector, (e) => {
+  const luminance = (colour) => {
+    const [r, g, b] = colour.match(/\d+/g).map((v) => v / 255).map((v) => v <= 0.04045 ? v / 12.92 : ((v + 0.055) / 1.055) ** 2.4);
+    return 0.2126 * r + 0.7152 * g + 0.0722 * b;
+  };
+  return (luminance(getComputedStyle(document.documentElement).backgroundColor) + 0.05) / (luminance(getComputedStyle(e).color) + 0.05);
+});
 
 async function run(browser) {
   await serve();
   const mobile = new Network(), url = await new Network().listen();
-  const ann = await open(browser, url, desktop), bob = await open(browser, await mobile.listen(), phone);
-  await step("find each other", async () => {
+  const ann = await open(browser, url, desktop), bob = await open(browser, (await mobile.listen()).replace("127.0.0.1", OTHER_MACHINE), phone);
+  await step("the first screen is legible", async () => {
+    assert.equal(await bob.evaluate(() => isSecureContext), false);
+    assert.ok(await contrast(ann, "#language") >= 4.5);
     await both("home", ann, bob);
+    await fitsSmallPhones(bob, "home");
+  });
+
+  await step("the second click of a double click does not press the next screen's button", async () => {
+    await ann.click("text=Enter a code");
+    await idle(ann);
+    await ann.hover("text=Back");
+    await ann.mouse.down({ clickCount: 2 });
+    await ann.mouse.up({ clickCount: 2 });
+    assert.ok(await ann.isVisible("#code"));
+    const label = await ann.evaluate(async () => { // a double tap, whose clicks both count as the first
+      for (let i = 0; i < 2; i++) {
+        document.querySelector("#card nav button:last-child").click();
+        await Promise.resolve().then().then();
+      }
+      return document.querySelector("#card > button").textContent;
+    });
+    assert.equal(label, "Play");
+  });
+
+  await step("find each other", async () => {
     await ann.fill("#name", "Ann");
     await bob.fill("#name", "<b>小明</b>");
     // The matchmaker waits 10 s for the second player. A tap waits for several frames, so it comes first.
@@ -179,6 +238,20 @@ async function run(browser) {
       return left > 0 && left < 98;
     });
     await both("game", ann, bob);
+  });
+
+  await step("a move with the keyboard, and a small phone", async () => {
+    for (let i = 0; i < 2; i++) {
+      await ann.keyboard.press("Shift");
+      const byKeyboard = async () => {
+        await ann.waitForSelector(mine);
+        if (i === 0) await ann.focus(mine);
+        await ann.waitForSelector(`${mine}:focus`); // the focus returns with each turn
+        await ann.keyboard.press("Enter");
+      };
+      await Promise.all([byKeyboard(), move(bob)]);
+    }
+    await fitsSmallPhones(bob, "game");
   });
 
   await step("a reload", async () => {
@@ -225,8 +298,10 @@ async function run(browser) {
     while (!await over(second) || !await over(bob)) {
       await Promise.all([second, bob].map(async (page) => { if (!await over(page)) await move(page, page === bob); })); // a draw has no points
     }
-    await second.waitForSelector("#side li");
+    await second.waitForSelector("#side li:nth-child(2)"); // also the player without points
+    await second.waitForSelector("#side p:has-text('of 2')");
     await both("over", second, bob);
+    await fitsSmallPhones(bob, "over");
     for (const page of [second, bob]) await page.click("#card nav button");
   });
 
@@ -250,6 +325,7 @@ async function run(browser) {
     await second.waitForSelector("#members li:nth-child(3)");
     assert.deepEqual(await texts(second, "#members .name"), ["Ann", "<b>小明</b>", "Cid"]);
     await both("party", second, bob);
+    await fitsSmallPhones(bob, "party");
     await second.click("#members li:nth-child(3) button");
     await cid.waitForSelector("#name");
     await cid.close();
@@ -267,8 +343,28 @@ async function run(browser) {
   await step("the computer replaces a player who gives up", async () => {
     await second.click("#card > button");
     await bob.tap("#leave");
+    await titled(bob, "Give up this game?");
+    await fitsSmallPhones(bob, "give-up");
+    await bob.tap("text=Keep playing");
+    await bob.tap("#leave");
+    await bob.tap("#card >> text='Give up'");
     await bob.waitForSelector("#invitation");
     await second.waitForSelector('#seats .name:text-is("Computer")');
+  });
+
+  await step("a ban and a deletion say so, and offer the next step", async () => {
+    const { id } = await accountOf(bob), act = (request) => post(`${adminURL}accounts/act`, { id, why: "a test", ...request });
+    await act({ do: "ban", reason: "spam" });
+    await titled(bob, "This account is banned");
+    await bob.reload();
+    await bob.waitForSelector("#card p:text-is('spam')");
+    await shot(bob, "banned-phone");
+    await act({ do: "unban" });
+    await bob.tap("text=Try again");
+    await bob.waitForSelector("#invitation");
+    await act({ do: "delete" });
+    await bob.tap("text=Keep the account");
+    await bob.waitForSelector("#invitation");
   });
 
   await step("in Chinese", async () => {
@@ -294,7 +390,8 @@ async function run(browser) {
 
 const browser = await chromium.launch({
   executablePath,
-  args: ["--no-sandbox", "--disable-gpu", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run"],
+  args: ["--no-sandbox", "--disable-gpu", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run",
+    "--no-proxy-server", `--host-resolver-rules=MAP ${OTHER_MACHINE} 127.0.0.1`],
 });
 try {
   await run(browser);
