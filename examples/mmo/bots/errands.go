@@ -46,7 +46,7 @@ func (b *bot) buy(ctx context.Context) {
 	for attempt := 0; ctx.Err() == nil && attempt < 30; attempt++ {
 		var receipt gameclient.Receipt
 		err := b.fleet.call(ctx, "buy", func(ctx context.Context) (err error) {
-			receipt, err = b.player.Buy(ctx, item, 1, number)
+			receipt, err = b.player.Buy(ctx, item, 1, number, 0)
 			return err
 		})
 		if err == nil {
@@ -76,7 +76,7 @@ func (b *bot) sellAll(ctx context.Context) {
 			return err
 		}
 		for _, s := range self.Bag {
-			if _, err := b.player.Sell(ctx, s.Item, s.Count); err != nil {
+			if _, err := b.player.Sell(ctx, s.Item, s.Count, 0, 0); err != nil {
 				return err
 			}
 		}
@@ -97,7 +97,7 @@ func (b *bot) chat(ctx context.Context) {
 func (b *bot) post(ctx context.Context) {
 	to := botName(b.fleet.cfg.Seed, (b.index+1)%b.fleet.cfg.Count)
 	_ = b.fleet.call(ctx, "write", func(ctx context.Context) error {
-		return b.player.Write(ctx, to, "bread", "for the road", 1, 0, 0)
+		return b.player.Write(ctx, to, "bread", "for the road", 1, 0, 0, 0)
 	})
 }
 

@@ -52,6 +52,23 @@ func (l *Line) showBoss(m *Monster) {
 		fight.Ranking = append(fight.Ranking, Attacker{h.Name, m.Damage[h.ID]})
 	}
 	l.Doc.Data.Boss = fight
+	l.tellLowerPlaces(m)
+}
+
+// DamagePlace tells an attacker its own place, if BossFight.Ranking is too short for it.
+//
+//troupe:live 6 event
+type DamagePlace struct {
+	Place  int32 `live:"all"` // counted from 1
+	Damage int32 `live:"all"`
+}
+
+func (l *Line) tellLowerPlaces(m *Monster) {
+	for i, h := range l.attackersByDamage(m) {
+		if i >= rankedAttackers {
+			l.EmitTo(h.Seat, &DamagePlace{Place: int32(i + 1), Damage: m.Damage[h.ID]})
+		}
+	}
 }
 
 // attackers returns the heroes in the line who have hurt a monster.
@@ -64,8 +81,13 @@ func (l *Line) attackers(m *Monster) (heroes []*Hero) {
 	return heroes
 }
 
-func (l *Line) bestAttackers(m *Monster) []*Hero {
+func (l *Line) attackersByDamage(m *Monster) []*Hero {
 	heroes := l.attackers(m)
 	slices.SortStableFunc(heroes, func(a, b *Hero) int { return cmp.Compare(m.Damage[b.ID], m.Damage[a.ID]) })
+	return heroes
+}
+
+func (l *Line) bestAttackers(m *Monster) []*Hero {
+	heroes := l.attackersByDamage(m)
 	return heroes[:min(len(heroes), rankedAttackers)]
 }

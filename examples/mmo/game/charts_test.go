@@ -42,7 +42,7 @@ func TestFirstSteps(t *testing.T) {
 	}
 	require.Equal(t, []string{"walk", "slay", "buy"}, tasks(), "there is one node only")
 	require.NoError(t, player.Slew(t.Context(), 1))
-	_, err = player.Buy(t.Context(), 1, 1, 1)
+	_, err = player.Buy(t.Context(), 1, 1, 1, 0)
 	require.NoError(t, err)
 	require.Equal(t, []string{"walk"}, tasks())
 	w.stop()

@@ -18,8 +18,8 @@
 //
 //   - G1: Gold and items change only in the player's own document. A purchase is
 //     acknowledged after Save.
-//   - G2: A purchase carries a request number from the client. A repeated number returns
-//     the first receipt.
+//   - G2: A purchase, a sale and a letter carry a request number from the client. A repeated
+//     number has no effect, and a repeated purchase returns the first receipt.
 //   - G3: Mail is a durable message. Its attachments leave the sender's bag in the same
 //     save that stores the message, and the mailbox processes it exactly once. A full
 //     mailbox returns the attachments.

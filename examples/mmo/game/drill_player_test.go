@@ -121,11 +121,11 @@ func (p *drillPlayer) play(ctx context.Context) {
 			}
 		case p.idle:
 		case step%8 == 1:
-			if _, err = p.Buy(ctx, 2, 1, int64(step)); err == nil {
+			if _, err = p.Buy(ctx, 2, 1, int64(step), 0); err == nil {
 				p.bought++
 			}
 		case step%8 == 3:
-			_, err = p.Sell(ctx, 2, 1)
+			_, err = p.Sell(ctx, 2, 1, 0, 0)
 		case step%2 == 0 && step%8 != 0:
 			err = p.trade(ctx)
 		case step%16 == 5:

@@ -312,19 +312,33 @@ func (r GuildRef) SendMembers() error {
 	return troupe.Post(r.Handle, &guildMembers, wire.Empty{})
 }
 
+// Spelling calls the handler Guild.Spelling and waits for its reply.
+//
+// Spelling returns the guild's name as its founder has spelled it.
+func (r GuildRef) Spelling(ctx context.Context) (string, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &guildSpelling, wire.Empty{})
+	return reply.R0, err
+}
+
+// SendSpelling sends a one-way message to Guild.Spelling without waiting.
+func (r GuildRef) SendSpelling() error {
+	return troupe.Post(r.Handle, &guildSpelling, wire.Empty{})
+}
+
 // guildHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type guildHandlers interface {
 	Join(ctx context.Context, name string, id int64, member string, found bool) error
 	Leave(ctx context.Context, id int64) error
 	Members(ctx context.Context) ([]string, error)
+	Spelling(ctx context.Context) (string, error)
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ guildHandlers = (*Guild)(nil)
 
 // guildMethods lists the handlers in order of their numbers.
-var guildMethods = []troupe.AnyMethod{&guildJoin, &guildLeave, &guildMembers}
+var guildMethods = []troupe.AnyMethod{&guildJoin, &guildLeave, &guildMembers, &guildSpelling}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Guild) TroupeMethods() []troupe.AnyMethod { return guildMethods }
@@ -397,6 +411,28 @@ var guildMembers = troupe.Method[wire.Empty, guildMembersReply]{
 
 func guildInvokeMembers(ctx context.Context, self any, _ *wire.Empty, reply *guildMembersReply) (err error) {
 	reply.R0, err = self.(guildHandlers).Members(ctx)
+	return err
+}
+
+type guildSpellingReply struct {
+	R0 string `troupe:"1"`
+}
+
+var guildSpelling = troupe.Method[wire.Empty, guildSpellingReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Spelling",
+		Number: 4,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      guildInvokeSpelling,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: guildSpellingAppendReply,
+	ParseReply:  guildSpellingParseReply,
+}
+
+func guildInvokeSpelling(ctx context.Context, self any, _ *wire.Empty, reply *guildSpellingReply) (err error) {
+	reply.R0, err = self.(guildHandlers).Spelling(ctx)
 	return err
 }
 
@@ -1053,18 +1089,38 @@ func (r NamesBroadcast) SendFind(name string) error {
 	return troupe.Broadcast(r.from, "names", &namesFind, namesFindArgs{Name: name})
 }
 
+// Owner calls the handler Names.Owner and waits for its reply.
+//
+// Owner is Find, but also returns the name as its owner has spelled it.
+func (r NamesRef) Owner(ctx context.Context, typed string) (int64, string, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &namesOwner, namesOwnerArgs{Typed: typed})
+	return reply.Id, reply.Name, err
+}
+
+// SendOwner sends a one-way message to Names.Owner without waiting.
+func (r NamesRef) SendOwner(typed string) error {
+	return troupe.Post(r.Handle, &namesOwner, namesOwnerArgs{Typed: typed})
+}
+
+// SendOwner sends to all actors of the kind without waiting. It tries every
+// actor and returns the first error.
+func (r NamesBroadcast) SendOwner(typed string) error {
+	return troupe.Broadcast(r.from, "names", &namesOwner, namesOwnerArgs{Typed: typed})
+}
+
 // namesHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type namesHandlers interface {
 	Reserve(ctx context.Context, name string, secret string) (int64, error)
 	Find(ctx context.Context, name string) (int64, error)
+	Owner(ctx context.Context, typed string) (int64, string, error)
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ namesHandlers = (*Names)(nil)
 
 // namesMethods lists the handlers in order of their numbers.
-var namesMethods = []troupe.AnyMethod{&namesReserve, &namesFind}
+var namesMethods = []troupe.AnyMethod{&namesReserve, &namesFind, &namesOwner}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Names) TroupeMethods() []troupe.AnyMethod { return namesMethods }
@@ -1122,6 +1178,34 @@ var namesFind = troupe.Method[namesFindArgs, namesFindReply]{
 
 func namesInvokeFind(ctx context.Context, self any, args *namesFindArgs, reply *namesFindReply) (err error) {
 	reply.R0, err = self.(namesHandlers).Find(ctx, args.Name)
+	return err
+}
+
+type namesOwnerArgs struct {
+	Typed string `troupe:"1"`
+}
+
+type namesOwnerReply struct {
+	Id   int64  `troupe:"1"`
+	Name string `troupe:"2"`
+}
+
+var namesOwner = troupe.Method[namesOwnerArgs, namesOwnerReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Owner",
+		Number:   3,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"typed"},
+	},
+	Invoke:      namesInvokeOwner,
+	AppendArgs:  namesOwnerAppendArgs,
+	ParseArgs:   namesOwnerParseArgs,
+	AppendReply: namesOwnerAppendReply,
+	ParseReply:  namesOwnerParseReply,
+}
+
+func namesInvokeOwner(ctx context.Context, self any, args *namesOwnerArgs, reply *namesOwnerReply) (err error) {
+	reply.Id, reply.Name, err = self.(namesHandlers).Owner(ctx, args.Typed)
 	return err
 }
 
@@ -1369,31 +1453,61 @@ func (r PlayerRef) SendSkipTasks() error {
 	return troupe.Post(r.Handle, &playerSkipTasks, wire.Empty{})
 }
 
+// Ranking calls the handler Player.Ranking and waits for its reply.
+//
+// Ranking returns the best players.
+func (r PlayerRef) Ranking(ctx context.Context) ([]Standing, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerRanking, wire.Empty{})
+	return reply.R0, err
+}
+
+// SendRanking sends a one-way message to Player.Ranking without waiting.
+func (r PlayerRef) SendRanking() error {
+	return troupe.Post(r.Handle, &playerRanking, wire.Empty{})
+}
+
+// RankPlace calls the handler Player.RankPlace and waits for its reply.
+//
+// RankPlace returns the player's place in the ranking, counted from 1. Below the rank list, the place can be
+// as old as recountAfter, and players with equal experience share it.
+func (r PlayerRef) RankPlace(ctx context.Context) (int64, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerRankPlace, wire.Empty{})
+	return reply.R0, err
+}
+
+// SendRankPlace sends a one-way message to Player.RankPlace without waiting.
+func (r PlayerRef) SendRankPlace() error {
+	return troupe.Post(r.Handle, &playerRankPlace, wire.Empty{})
+}
+
 // Buy calls the handler Player.Buy and waits for its reply.
 //
 // Buy buys from the shop, and saves before it replies (G1). The client chooses number. A repeated number
 // returns the first receipt (G2), so a client can safely retry after an unknown outcome.
-func (r PlayerRef) Buy(ctx context.Context, item int32, count int32, number int64) (Receipt, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerBuy, playerBuyArgs{Item: item, Count: count, Number: number})
+//
+// price is the Ware.Price that the player has seen, or 0 to accept any. Buy returns ErrPrice if it has changed.
+func (r PlayerRef) Buy(ctx context.Context, item int32, count int32, number int64, price int64) (Receipt, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerBuy, playerBuyArgs{Item: item, Count: count, Number: number, Price: price})
 	return reply.R0, err
 }
 
 // SendBuy sends a one-way message to Player.Buy without waiting.
-func (r PlayerRef) SendBuy(item int32, count int32, number int64) error {
-	return troupe.Post(r.Handle, &playerBuy, playerBuyArgs{Item: item, Count: count, Number: number})
+func (r PlayerRef) SendBuy(item int32, count int32, number int64, price int64) error {
+	return troupe.Post(r.Handle, &playerBuy, playerBuyArgs{Item: item, Count: count, Number: number, Price: price})
 }
 
 // Sell calls the handler Player.Sell and waits for its reply.
 //
-// Sell sells items at half their price and returns the gold.
-func (r PlayerRef) Sell(ctx context.Context, item int32, count int32) (int64, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerSell, playerSellArgs{Item: item, Count: count})
+// Sell sells items at half their price and returns the player's gold. A repeated number has no effect (G2).
+// price is as for Buy.
+func (r PlayerRef) Sell(ctx context.Context, item int32, count int32, number int64, price int64) (int64, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerSell, playerSellArgs{Item: item, Count: count, Number: number, Price: price})
 	return reply.R0, err
 }
 
 // SendSell sends a one-way message to Player.Sell without waiting.
-func (r PlayerRef) SendSell(item int32, count int32) error {
-	return troupe.Post(r.Handle, &playerSell, playerSellArgs{Item: item, Count: count})
+func (r PlayerRef) SendSell(item int32, count int32, number int64, price int64) error {
+	return troupe.Post(r.Handle, &playerSell, playerSellArgs{Item: item, Count: count, Number: number, Price: price})
 }
 
 // Wares calls the handler Player.Wares and waits for its reply.
@@ -1513,31 +1627,31 @@ func (r PlayerRef) SendGuildMembers() error {
 	return troupe.Post(r.Handle, &playerGuildMembers, wire.Empty{})
 }
 
-// Ranking calls the handler Player.Ranking and waits for its reply.
+// GuildName calls the handler Player.GuildName and waits for its reply.
 //
-// Ranking returns the best players.
-func (r PlayerRef) Ranking(ctx context.Context) ([]Standing, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerRanking, wire.Empty{})
+// GuildName returns the name of the player's guild as its founder has spelled it, or "" without a guild.
+func (r PlayerRef) GuildName(ctx context.Context) (string, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerGuildName, wire.Empty{})
 	return reply.R0, err
 }
 
-// SendRanking sends a one-way message to Player.Ranking without waiting.
-func (r PlayerRef) SendRanking() error {
-	return troupe.Post(r.Handle, &playerRanking, wire.Empty{})
+// SendGuildName sends a one-way message to Player.GuildName without waiting.
+func (r PlayerRef) SendGuildName() error {
+	return troupe.Post(r.Handle, &playerGuildName, wire.Empty{})
 }
 
 // Write calls the handler Player.Write and waits for its reply.
 //
 // Write sends a letter, which may carry gold and items. It saves before it replies. The letter arrives even
-// if the recipient is offline or a node crashes.
-func (r PlayerRef) Write(ctx context.Context, to string, subject string, text string, gold int64, item int32, count int32) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerWrite, playerWriteArgs{To: to, Subject: subject, Text: text, Gold: gold, Item: item, Count: count})
+// if the recipient is offline or a node crashes. A repeated number has no effect (G2).
+func (r PlayerRef) Write(ctx context.Context, to string, subject string, text string, gold int64, item int32, count int32, number int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerWrite, playerWriteArgs{To: to, Subject: subject, Text: text, Gold: gold, Item: item, Count: count, Number: number})
 	return err
 }
 
 // SendWrite sends a one-way message to Player.Write without waiting.
-func (r PlayerRef) SendWrite(to string, subject string, text string, gold int64, item int32, count int32) error {
-	return troupe.Post(r.Handle, &playerWrite, playerWriteArgs{To: to, Subject: subject, Text: text, Gold: gold, Item: item, Count: count})
+func (r PlayerRef) SendWrite(to string, subject string, text string, gold int64, item int32, count int32, number int64) error {
+	return troupe.Post(r.Handle, &playerWrite, playerWriteArgs{To: to, Subject: subject, Text: text, Gold: gold, Item: item, Count: count, Number: number})
 }
 
 // Returned calls the handler Player.Returned and waits for its reply.
@@ -1788,6 +1902,19 @@ func (r PlayerRef) SendSwitchLine(key string) error {
 	return troupe.Post(r.Handle, &playerSwitchLine, playerSwitchLineArgs{Key: key})
 }
 
+// SwitchToOtherLine calls the handler Player.SwitchToOtherLine and waits for its reply.
+//
+// SwitchToOtherLine moves the player to any other line of its zone. It opens a line if no other has room.
+func (r PlayerRef) SwitchToOtherLine(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerSwitchToOtherLine, wire.Empty{})
+	return err
+}
+
+// SendSwitchToOtherLine sends a one-way message to Player.SwitchToOtherLine without waiting.
+func (r PlayerRef) SendSwitchToOtherLine() error {
+	return troupe.Post(r.Handle, &playerSwitchToOtherLine, wire.Empty{})
+}
+
 // WatchLine calls the handler Player.WatchLine and waits for its reply.
 //
 // WatchLine makes the player a spectator of a line of its zone, until Join.
@@ -1985,8 +2112,10 @@ type playerHandlers interface {
 	Slew(ctx context.Context, monster int32) error
 	Walked(ctx context.Context) error
 	SkipTasks(ctx context.Context) error
-	Buy(ctx context.Context, item int32, count int32, number int64) (Receipt, error)
-	Sell(ctx context.Context, item int32, count int32) (int64, error)
+	Ranking(ctx context.Context) ([]Standing, error)
+	RankPlace(ctx context.Context) (int64, error)
+	Buy(ctx context.Context, item int32, count int32, number int64, price int64) (Receipt, error)
+	Sell(ctx context.Context, item int32, count int32, number int64, price int64) (int64, error)
 	Wares(ctx context.Context) ([]Ware, error)
 	Grant(ctx context.Context, gold int64, item int32, count int32) (int64, error)
 	Say(ctx context.Context, channel string, to string, text string) error
@@ -1996,8 +2125,8 @@ type playerHandlers interface {
 	JoinGuild(ctx context.Context, name string) error
 	LeaveGuild(ctx context.Context) error
 	GuildMembers(ctx context.Context) ([]string, error)
-	Ranking(ctx context.Context) ([]Standing, error)
-	Write(ctx context.Context, to string, subject string, text string, gold int64, item int32, count int32) error
+	GuildName(ctx context.Context) (string, error)
+	Write(ctx context.Context, to string, subject string, text string, gold int64, item int32, count int32, number int64) error
 	Returned(ctx context.Context, l Letter) error
 	Notified(ctx context.Context, from string, subject string) error
 	Inbox(ctx context.Context) ([]Letter, error)
@@ -2014,6 +2143,7 @@ type playerHandlers interface {
 	Teleport(ctx context.Context, zone int64, x float32, y float32) error
 	Lines(ctx context.Context) ([]room2.Listing, error)
 	SwitchLine(ctx context.Context, key string) error
+	SwitchToOtherLine(ctx context.Context) error
 	WatchLine(ctx context.Context, key string) error
 	Where(ctx context.Context) (Place, error)
 	RoomCall(ctx context.Context, kind string, method int32, args []byte) ([]byte, error)
@@ -2033,7 +2163,7 @@ type playerHandlers interface {
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerBorn, &playerSession, &playerJoin, &playerSheet, &playerSay, &playerHear, &playerFoundGuild, &playerJoinGuild, &playerLeaveGuild, &playerGuildMembers, &playerRanking, &playerWrite, &playerNotified, &playerInbox, &playerClaim, &playerBuy, &playerSell, &playerUse, &playerWares, &playerGrant, &playerTeleport, &playerWhere, &playerUnheard, &playerSlew, &playerReturned, &playerSkipTasks, &playerOpenTrade, &playerOfferTrade, &playerConfirmTrade, &playerCancelTrade, &playerTradeClosed, &playerBeginTrade, &playerSetOffer, &playerAgree, &playerCompensate, &playerEnterDungeon, &playerWalked, &playerReturnHome, &playerLines, &playerSwitchLine, &playerWatchLine, &playerLeave, &playerErase, &playerRoomMessage, &playerCreateParty, &playerJoinParty, &playerLeaveParty, &playerRemoveFromParty, &playerMatchmaking, &playerAbortRoom, &playerRoomCall, &playerRoomSend}
+var playerMethods = []troupe.AnyMethod{&playerBorn, &playerSession, &playerJoin, &playerSheet, &playerSay, &playerHear, &playerFoundGuild, &playerJoinGuild, &playerLeaveGuild, &playerGuildMembers, &playerRanking, &playerWrite, &playerNotified, &playerInbox, &playerClaim, &playerBuy, &playerSell, &playerUse, &playerWares, &playerGrant, &playerTeleport, &playerWhere, &playerUnheard, &playerSlew, &playerReturned, &playerSkipTasks, &playerOpenTrade, &playerOfferTrade, &playerConfirmTrade, &playerCancelTrade, &playerTradeClosed, &playerBeginTrade, &playerSetOffer, &playerAgree, &playerCompensate, &playerEnterDungeon, &playerWalked, &playerReturnHome, &playerLines, &playerSwitchLine, &playerWatchLine, &playerLeave, &playerErase, &playerRoomMessage, &playerCreateParty, &playerJoinParty, &playerLeaveParty, &playerRemoveFromParty, &playerMatchmaking, &playerAbortRoom, &playerRankPlace, &playerGuildName, &playerSwitchToOtherLine, &playerRoomCall, &playerRoomSend}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -2262,10 +2392,55 @@ func playerInvokeSkipTasks(ctx context.Context, self any, _ *wire.Empty, _ *wire
 	return err
 }
 
+type playerRankingReply struct {
+	R0 []Standing `troupe:"1"`
+}
+
+var playerRanking = troupe.Method[wire.Empty, playerRankingReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Ranking",
+		Number: 11,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      playerInvokeRanking,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: playerRankingAppendReply,
+	ParseReply:  playerRankingParseReply,
+}
+
+func playerInvokeRanking(ctx context.Context, self any, _ *wire.Empty, reply *playerRankingReply) (err error) {
+	reply.R0, err = self.(playerHandlers).Ranking(ctx)
+	return err
+}
+
+type playerRankPlaceReply struct {
+	R0 int64 `troupe:"1"`
+}
+
+var playerRankPlace = troupe.Method[wire.Empty, playerRankPlaceReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "RankPlace",
+		Number: 60,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      playerInvokeRankPlace,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: playerRankPlaceAppendReply,
+	ParseReply:  playerRankPlaceParseReply,
+}
+
+func playerInvokeRankPlace(ctx context.Context, self any, _ *wire.Empty, reply *playerRankPlaceReply) (err error) {
+	reply.R0, err = self.(playerHandlers).RankPlace(ctx)
+	return err
+}
+
 type playerBuyArgs struct {
 	Item   int32 `troupe:"1"`
 	Count  int32 `troupe:"2"`
 	Number int64 `troupe:"3"`
+	Price  int64 `troupe:"4"`
 }
 
 type playerBuyReply struct {
@@ -2278,7 +2453,7 @@ var playerBuy = troupe.Method[playerBuyArgs, playerBuyReply]{
 		Number:   17,
 		Access:   troupe.AccessClient,
 		MaxBytes: 64,
-		ArgNames: []string{"item", "count", "number"},
+		ArgNames: []string{"item", "count", "number", "price"},
 	},
 	Invoke:      playerInvokeBuy,
 	AppendArgs:  playerBuyAppendArgs,
@@ -2288,13 +2463,15 @@ var playerBuy = troupe.Method[playerBuyArgs, playerBuyReply]{
 }
 
 func playerInvokeBuy(ctx context.Context, self any, args *playerBuyArgs, reply *playerBuyReply) (err error) {
-	reply.R0, err = self.(playerHandlers).Buy(ctx, args.Item, args.Count, args.Number)
+	reply.R0, err = self.(playerHandlers).Buy(ctx, args.Item, args.Count, args.Number, args.Price)
 	return err
 }
 
 type playerSellArgs struct {
-	Item  int32 `troupe:"1"`
-	Count int32 `troupe:"2"`
+	Item   int32 `troupe:"1"`
+	Count  int32 `troupe:"2"`
+	Number int64 `troupe:"3"`
+	Price  int64 `troupe:"4"`
 }
 
 type playerSellReply struct {
@@ -2306,7 +2483,7 @@ var playerSell = troupe.Method[playerSellArgs, playerSellReply]{
 		Name:     "Sell",
 		Number:   18,
 		Access:   troupe.AccessClient,
-		ArgNames: []string{"item", "count"},
+		ArgNames: []string{"item", "count", "number", "price"},
 	},
 	Invoke:      playerInvokeSell,
 	AppendArgs:  playerSellAppendArgs,
@@ -2316,7 +2493,7 @@ var playerSell = troupe.Method[playerSellArgs, playerSellReply]{
 }
 
 func playerInvokeSell(ctx context.Context, self any, args *playerSellArgs, reply *playerSellReply) (err error) {
-	reply.R0, err = self.(playerHandlers).Sell(ctx, args.Item, args.Count)
+	reply.R0, err = self.(playerHandlers).Sell(ctx, args.Item, args.Count, args.Number, args.Price)
 	return err
 }
 
@@ -2530,25 +2707,25 @@ func playerInvokeGuildMembers(ctx context.Context, self any, _ *wire.Empty, repl
 	return err
 }
 
-type playerRankingReply struct {
-	R0 []Standing `troupe:"1"`
+type playerGuildNameReply struct {
+	R0 string `troupe:"1"`
 }
 
-var playerRanking = troupe.Method[wire.Empty, playerRankingReply]{
+var playerGuildName = troupe.Method[wire.Empty, playerGuildNameReply]{
 	MethodInfo: troupe.MethodInfo{
-		Name:   "Ranking",
-		Number: 11,
+		Name:   "GuildName",
+		Number: 61,
 		Access: troupe.AccessClient,
 	},
-	Invoke:      playerInvokeRanking,
+	Invoke:      playerInvokeGuildName,
 	AppendArgs:  wire.AppendEmpty,
 	ParseArgs:   wire.ParseEmpty,
-	AppendReply: playerRankingAppendReply,
-	ParseReply:  playerRankingParseReply,
+	AppendReply: playerGuildNameAppendReply,
+	ParseReply:  playerGuildNameParseReply,
 }
 
-func playerInvokeRanking(ctx context.Context, self any, _ *wire.Empty, reply *playerRankingReply) (err error) {
-	reply.R0, err = self.(playerHandlers).Ranking(ctx)
+func playerInvokeGuildName(ctx context.Context, self any, _ *wire.Empty, reply *playerGuildNameReply) (err error) {
+	reply.R0, err = self.(playerHandlers).GuildName(ctx)
 	return err
 }
 
@@ -2559,6 +2736,7 @@ type playerWriteArgs struct {
 	Gold    int64  `troupe:"4"`
 	Item    int32  `troupe:"5"`
 	Count   int32  `troupe:"6"`
+	Number  int64  `troupe:"7"`
 }
 
 var playerWrite = troupe.Method[playerWriteArgs, wire.Empty]{
@@ -2567,7 +2745,7 @@ var playerWrite = troupe.Method[playerWriteArgs, wire.Empty]{
 		Number:   12,
 		Access:   troupe.AccessClient,
 		MaxBytes: 2048,
-		ArgNames: []string{"to", "subject", "text", "gold", "item", "count"},
+		ArgNames: []string{"to", "subject", "text", "gold", "item", "count", "number"},
 	},
 	Invoke:      playerInvokeWrite,
 	AppendArgs:  playerWriteAppendArgs,
@@ -2577,7 +2755,7 @@ var playerWrite = troupe.Method[playerWriteArgs, wire.Empty]{
 }
 
 func playerInvokeWrite(ctx context.Context, self any, args *playerWriteArgs, _ *wire.Empty) (err error) {
-	err = self.(playerHandlers).Write(ctx, args.To, args.Subject, args.Text, args.Gold, args.Item, args.Count)
+	err = self.(playerHandlers).Write(ctx, args.To, args.Subject, args.Text, args.Gold, args.Item, args.Count, args.Number)
 	return err
 }
 
@@ -2962,6 +3140,24 @@ func playerInvokeSwitchLine(ctx context.Context, self any, args *playerSwitchLin
 	return err
 }
 
+var playerSwitchToOtherLine = troupe.Method[wire.Empty, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "SwitchToOtherLine",
+		Number: 62,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      playerInvokeSwitchToOtherLine,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeSwitchToOtherLine(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
+	err = self.(playerHandlers).SwitchToOtherLine(ctx)
+	return err
+}
+
 type playerWatchLineArgs struct {
 	Key string `troupe:"1"`
 }
@@ -3076,18 +3272,32 @@ func (r RankRef) SendTop(n int32) error {
 	return troupe.Post(r.Handle, &rankTop, rankTopArgs{N: n})
 }
 
+// Place calls the handler Rank.Place and waits for its reply.
+//
+// Place returns a player's place, counted from 1. For a player who is not in the list, it returns the place after the last.
+func (r RankRef) Place(ctx context.Context, player int64) (int64, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &rankPlace, rankPlaceArgs{Player: player})
+	return reply.R0, err
+}
+
+// SendPlace sends a one-way message to Rank.Place without waiting.
+func (r RankRef) SendPlace(player int64) error {
+	return troupe.Post(r.Handle, &rankPlace, rankPlaceArgs{Player: player})
+}
+
 // rankHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type rankHandlers interface {
 	Score(ctx context.Context, s Standing) error
 	Top(ctx context.Context, n int32) ([]Standing, error)
+	Place(ctx context.Context, player int64) (int64, error)
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ rankHandlers = (*Rank)(nil)
 
 // rankMethods lists the handlers in order of their numbers.
-var rankMethods = []troupe.AnyMethod{&rankScore, &rankTop}
+var rankMethods = []troupe.AnyMethod{&rankScore, &rankTop, &rankPlace}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Rank) TroupeMethods() []troupe.AnyMethod { return rankMethods }
@@ -3139,6 +3349,33 @@ var rankTop = troupe.Method[rankTopArgs, rankTopReply]{
 
 func rankInvokeTop(ctx context.Context, self any, args *rankTopArgs, reply *rankTopReply) (err error) {
 	reply.R0, err = self.(rankHandlers).Top(ctx, args.N)
+	return err
+}
+
+type rankPlaceArgs struct {
+	Player int64 `troupe:"1"`
+}
+
+type rankPlaceReply struct {
+	R0 int64 `troupe:"1"`
+}
+
+var rankPlace = troupe.Method[rankPlaceArgs, rankPlaceReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Place",
+		Number:   3,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"player"},
+	},
+	Invoke:      rankInvokePlace,
+	AppendArgs:  rankPlaceAppendArgs,
+	ParseArgs:   rankPlaceParseArgs,
+	AppendReply: rankPlaceAppendReply,
+	ParseReply:  rankPlaceParseReply,
+}
+
+func rankInvokePlace(ctx context.Context, self any, args *rankPlaceArgs, reply *rankPlaceReply) (err error) {
+	reply.R0, err = self.(rankHandlers).Place(ctx, args.Player)
 	return err
 }
 
@@ -3574,6 +3811,34 @@ func guildMembersParseReply(b []byte, m *guildMembersReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("guildMembersReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func guildSpellingAppendReply(b []byte, m *guildSpellingReply) []byte {
+	if m.R0 != "" {
+		b = wire.PutString(b, 0xa, m.R0)
+	}
+	return b
+}
+
+func guildSpellingParseReply(b []byte, m *guildSpellingReply) error {
+	*m = guildSpellingReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // R0
+			m.R0, i = wire.StringAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("guildSpellingReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -4082,6 +4347,67 @@ func namesFindParseReply(b []byte, m *namesFindReply) error {
 	return nil
 }
 
+func namesOwnerAppendArgs(b []byte, m *namesOwnerArgs) []byte {
+	if m.Typed != "" {
+		b = wire.PutString(b, 0xa, m.Typed)
+	}
+	return b
+}
+
+func namesOwnerParseArgs(b []byte, m *namesOwnerArgs) error {
+	*m = namesOwnerArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Typed
+			m.Typed, i = wire.StringAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("namesOwnerArgs 1:Typed", tag, i)
+		}
+	}
+	return nil
+}
+
+func namesOwnerAppendReply(b []byte, m *namesOwnerReply) []byte {
+	if m.Id != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Id))
+	}
+	if m.Name != "" {
+		b = wire.PutString(b, 0x12, m.Name)
+	}
+	return b
+}
+
+func namesOwnerParseReply(b []byte, m *namesOwnerReply) error {
+	*m = namesOwnerReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Id
+			m.Id = int64(v)
+		case 0x12: // Name
+			m.Name, i = wire.StringAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("namesOwnerReply 1:Id 2:Name", tag, i)
+		}
+	}
+	return nil
+}
+
 func partyDungeonAppendArgs(b []byte, m *partyDungeonArgs) []byte {
 	if m.Ended != "" {
 		b = wire.PutString(b, 0xa, m.Ended)
@@ -4392,6 +4718,75 @@ func playerSlewParseArgs(b []byte, m *playerSlewArgs) error {
 	return nil
 }
 
+func playerRankingAppendReply(b []byte, m *playerRankingReply) []byte {
+	for i := range m.R0 {
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = troupeAppendStanding(b, &m.R0[i], 2)
+		b = wire.Close(b, start)
+	}
+	return b
+}
+
+func playerRankingParseReply(b []byte, m *playerRankingReply) error {
+	*m = playerRankingReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // R0
+			n := len(m.R0)
+			if n == cap(m.R0) {
+				m.R0 = append(m.R0, make([]Standing, wire.CountAt(b, i, tag))...)
+			}
+			m.R0 = m.R0[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseStanding(content, &m.R0[n], 2); err != nil {
+					return wire.InField("playerRankingReply.R0", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerRankingReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerRankPlaceAppendReply(b []byte, m *playerRankPlaceReply) []byte {
+	if m.R0 != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.R0))
+	}
+	return b
+}
+
+func playerRankPlaceParseReply(b []byte, m *playerRankPlaceReply) error {
+	*m = playerRankPlaceReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // R0
+			m.R0 = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerRankPlaceReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
 func playerBuyAppendArgs(b []byte, m *playerBuyArgs) []byte {
 	if m.Item != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Item))
@@ -4401,6 +4796,9 @@ func playerBuyAppendArgs(b []byte, m *playerBuyArgs) []byte {
 	}
 	if m.Number != 0 {
 		b = wire.PutVarint(b, 0x18, uint64(m.Number))
+	}
+	if m.Price != 0 {
+		b = wire.PutVarint(b, 0x20, uint64(m.Price))
 	}
 	return b
 }
@@ -4426,11 +4824,13 @@ func playerBuyParseArgs(b []byte, m *playerBuyArgs) error {
 			}
 		case 0x18: // Number
 			m.Number = int64(v)
+		case 0x20: // Price
+			m.Price = int64(v)
 		default:
-			i = wire.SkipAt(b, i, tag, 3)
+			i = wire.SkipAt(b, i, tag, 4)
 		}
 		if i < 0 {
-			return wire.Refused("playerBuyArgs 1:Item 2:Count 3:Number", tag, i)
+			return wire.Refused("playerBuyArgs 1:Item 2:Count 3:Number 4:Price", tag, i)
 		}
 	}
 	return nil
@@ -4479,6 +4879,12 @@ func playerSellAppendArgs(b []byte, m *playerSellArgs) []byte {
 	if m.Count != 0 {
 		b = wire.PutVarint(b, 0x10, uint64(m.Count))
 	}
+	if m.Number != 0 {
+		b = wire.PutVarint(b, 0x18, uint64(m.Number))
+	}
+	if m.Price != 0 {
+		b = wire.PutVarint(b, 0x20, uint64(m.Price))
+	}
 	return b
 }
 
@@ -4501,11 +4907,15 @@ func playerSellParseArgs(b []byte, m *playerSellArgs) error {
 			if uint64(m.Count) != v {
 				i = wire.BadRange
 			}
+		case 0x18: // Number
+			m.Number = int64(v)
+		case 0x20: // Price
+			m.Price = int64(v)
 		default:
-			i = wire.SkipAt(b, i, tag, 2)
+			i = wire.SkipAt(b, i, tag, 4)
 		}
 		if i < 0 {
-			return wire.Refused("playerSellArgs 1:Item 2:Count", tag, i)
+			return wire.Refused("playerSellArgs 1:Item 2:Count 3:Number 4:Price", tag, i)
 		}
 	}
 	return nil
@@ -4843,18 +5253,15 @@ func playerGuildMembersParseReply(b []byte, m *playerGuildMembersReply) error {
 	return nil
 }
 
-func playerRankingAppendReply(b []byte, m *playerRankingReply) []byte {
-	for i := range m.R0 {
-		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		b = troupeAppendStanding(b, &m.R0[i], 2)
-		b = wire.Close(b, start)
+func playerGuildNameAppendReply(b []byte, m *playerGuildNameReply) []byte {
+	if m.R0 != "" {
+		b = wire.PutString(b, 0xa, m.R0)
 	}
 	return b
 }
 
-func playerRankingParseReply(b []byte, m *playerRankingReply) error {
-	*m = playerRankingReply{}
+func playerGuildNameParseReply(b []byte, m *playerGuildNameReply) error {
+	*m = playerGuildNameReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -4863,22 +5270,12 @@ func playerRankingParseReply(b []byte, m *playerRankingReply) error {
 		i = next
 		switch tag {
 		case 0xa: // R0
-			n := len(m.R0)
-			if n == cap(m.R0) {
-				m.R0 = append(m.R0, make([]Standing, wire.CountAt(b, i, tag))...)
-			}
-			m.R0 = m.R0[:n+1]
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParseStanding(content, &m.R0[n], 2); err != nil {
-					return wire.InField("playerRankingReply.R0", err)
-				}
-			}
+			m.R0, i = wire.StringAt(b, i)
 		default:
 			i = wire.SkipAt(b, i, tag, 1)
 		}
 		if i < 0 {
-			return wire.Refused("playerRankingReply 1:R0", tag, i)
+			return wire.Refused("playerGuildNameReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -4902,6 +5299,9 @@ func playerWriteAppendArgs(b []byte, m *playerWriteArgs) []byte {
 	}
 	if m.Count != 0 {
 		b = wire.PutVarint(b, 0x30, uint64(m.Count))
+	}
+	if m.Number != 0 {
+		b = wire.PutVarint(b, 0x38, uint64(m.Number))
 	}
 	return b
 }
@@ -4933,11 +5333,13 @@ func playerWriteParseArgs(b []byte, m *playerWriteArgs) error {
 			if uint64(m.Count) != v {
 				i = wire.BadRange
 			}
+		case 0x38: // Number
+			m.Number = int64(v)
 		default:
-			i = wire.SkipAt(b, i, tag, 6)
+			i = wire.SkipAt(b, i, tag, 7)
 		}
 		if i < 0 {
-			return wire.Refused("playerWriteArgs 1:To 2:Subject 3:Text 4:Gold 5:Item 6:Count", tag, i)
+			return wire.Refused("playerWriteArgs 1:To 2:Subject 3:Text 4:Gold 5:Item 6:Count 7:Number", tag, i)
 		}
 	}
 	return nil
@@ -5641,6 +6043,62 @@ func rankTopParseReply(b []byte, m *rankTopReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("rankTopReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func rankPlaceAppendArgs(b []byte, m *rankPlaceArgs) []byte {
+	if m.Player != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Player))
+	}
+	return b
+}
+
+func rankPlaceParseArgs(b []byte, m *rankPlaceArgs) error {
+	*m = rankPlaceArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Player
+			m.Player = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("rankPlaceArgs 1:Player", tag, i)
+		}
+	}
+	return nil
+}
+
+func rankPlaceAppendReply(b []byte, m *rankPlaceReply) []byte {
+	if m.R0 != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.R0))
+	}
+	return b
+}
+
+func rankPlaceParseReply(b []byte, m *rankPlaceReply) error {
+	*m = rankPlaceReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // R0
+			m.R0 = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("rankPlaceReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -6603,6 +7061,12 @@ func troupeParseZoneStatus(b []byte, m *ZoneStatus, depth int) error {
 
 // LiveView returns the number that identifies the view to clients.
 func (*Creature) LiveView() int32 { return 2 }
+
+// LiveView returns the number that identifies the view to clients.
+func (*DamagePlace) LiveView() int32 { return 6 }
+
+// LiveEvent marks the type as a room.Event.
+func (*DamagePlace) LiveEvent() {}
 
 // LiveView returns the number that identifies the view to clients.
 func (*Defeated) LiveView() int32 { return 5 }

@@ -70,3 +70,6 @@ func (g *Guild) Members(context.Context) ([]string, error) {
 	sort.Strings(names)
 	return names, nil
 }
+
+// Spelling returns the guild's name as its founder has spelled it.
+func (g *Guild) Spelling(context.Context) (string, error) { return g.doc.Data.Name, nil }

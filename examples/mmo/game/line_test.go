@@ -96,10 +96,10 @@ func TestLineLearnsOfAllGear(t *testing.T) {
 			return ann.lineState().hero(ann.ref.ID).Attack
 		}
 		require.EqualValues(t, 9, attack())
-		_, err := ann.Buy(t.Context(), sword, 1, 1)
+		_, err := ann.Buy(t.Context(), sword, 1, 1, 0)
 		require.NoError(t, err)
 		require.EqualValues(t, 15, attack())
-		_, err = ann.Sell(t.Context(), sword, 1)
+		_, err = ann.Sell(t.Context(), sword, 1, 0, 0)
 		require.NoError(t, err)
 		require.EqualValues(t, 9, attack())
 		ann.grant(sword, 1)

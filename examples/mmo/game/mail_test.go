@@ -32,7 +32,7 @@ func (w *world) deliver(id int64, n int) []Letter {
 func TestLetterReachesAPlayerWhoIsOffline(t *testing.T) {
 	w := newWorld(t)
 	ann, bob := w.hero("Ann"), w.hero("Bob")
-	require.NoError(t, PlayerOf(w.node, ann).Write(t.Context(), "bob", "hi", "for you", 100, 2, 1))
+	require.NoError(t, PlayerOf(w.node, ann).Write(t.Context(), "bob", "hi", "for you", 100, 2, 1, 0))
 	require.Equal(t, int64(startGold-100), w.sheet(ann).Gold)
 	l := w.deliver(bob, 1)[0]
 
@@ -47,7 +47,7 @@ func TestLetterReachesAPlayerWhoIsOffline(t *testing.T) {
 func TestAttachmentIsClaimedOnce(t *testing.T) {
 	w := newWorld(t)
 	ann, bob := w.hero("Ann"), w.hero("Bob")
-	require.NoError(t, PlayerOf(w.node, ann).Write(t.Context(), "Bob", "", "", 50, 0, 0))
+	require.NoError(t, PlayerOf(w.node, ann).Write(t.Context(), "Bob", "", "", 50, 0, 0, 0))
 	l := w.deliver(bob, 1)[0]
 	require.ErrorIs(t, PlayerOf(w.node, ann).Claim(t.Context(), l.ID), ErrLetter, "somebody else's")
 	var wg sync.WaitGroup
@@ -89,7 +89,7 @@ func TestLetterArrivesWithoutItsSender(t *testing.T) {
 		w := newWorld(t)
 		ann, bob := w.hero("Ann"), w.hero("Bob")
 		w.cut.Store(true)
-		require.NoError(t, PlayerOf(w.node, ann).Write(t.Context(), "Bob", "", "", 50, 0, 0))
+		require.NoError(t, PlayerOf(w.node, ann).Write(t.Context(), "Bob", "", "", 50, 0, 0, 0))
 		time.Sleep(time.Second)
 		w.crash()
 		w.start()
@@ -109,7 +109,7 @@ func TestFullBoxSendsBack(t *testing.T) {
 	for id := range int64(maxLetters) {
 		require.NoError(t, MailboxOf(w.node, bob).Receive(t.Context(), ann, Letter{ID: id + 1, To: bob}))
 	}
-	require.NoError(t, PlayerOf(w.node, ann).Write(t.Context(), "Bob", "", "", 50, 2, 1))
+	require.NoError(t, PlayerOf(w.node, ann).Write(t.Context(), "Bob", "", "", 50, 2, 1, 0))
 	require.Eventually(t, func() bool {
 		self, err := PlayerOf(w.node, ann).Sheet(context.Background())
 		return err == nil && self.Gold == startGold && count(self.Bag, 2) == 3
@@ -169,7 +169,7 @@ func TestLettersWaitForTheDatabase(t *testing.T) {
 		w.down.Store(true)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		require.Error(t, PlayerOf(w.node, ann).Write(ctx, "Bob", "", "", 50, 0, 0))
+		require.Error(t, PlayerOf(w.node, ann).Write(ctx, "Bob", "", "", 50, 0, 0, 0))
 		time.Sleep(20 * time.Second)
 		require.Zero(t, w.node.Active("mailbox"), "nobody has written to one")
 		w.down.Store(false)
@@ -182,11 +182,11 @@ func TestLettersAreChecked(t *testing.T) {
 	w := newWorld(t)
 	ann := PlayerOf(w.node, w.hero("Ann"))
 	w.hero("Bob")
-	require.ErrorIs(t, ann.Write(t.Context(), "Nobody", "", "", 0, 0, 0), ErrNobody)
-	require.ErrorIs(t, ann.Write(t.Context(), "Bob", "", "", -1, 0, 0), ErrCount)
-	require.ErrorIs(t, ann.Write(t.Context(), "Bob", "", "", startGold+1, 0, 0), ErrPoor)
-	require.ErrorIs(t, ann.Write(t.Context(), "Bob", "", "", 0, 2, 4), ErrNoItem)
-	require.ErrorIs(t, ann.Write(t.Context(), "Bob", "", string(make([]byte, maxText+1)), 0, 0, 0), ErrText)
+	require.ErrorIs(t, ann.Write(t.Context(), "Nobody", "", "", 0, 0, 0, 0), ErrNobody)
+	require.ErrorIs(t, ann.Write(t.Context(), "Bob", "", "", -1, 0, 0, 0), ErrCount)
+	require.ErrorIs(t, ann.Write(t.Context(), "Bob", "", "", startGold+1, 0, 0, 0), ErrPoor)
+	require.ErrorIs(t, ann.Write(t.Context(), "Bob", "", "", 0, 2, 4, 0), ErrNoItem)
+	require.ErrorIs(t, ann.Write(t.Context(), "Bob", "", string(make([]byte, maxText+1)), 0, 0, 0, 0), ErrText)
 }
 
 func TestGuildsAreFoundedOnce(t *testing.T) {
@@ -199,6 +199,9 @@ func TestGuildsAreFoundedOnce(t *testing.T) {
 	names, err := ann.GuildMembers(t.Context())
 	require.NoError(t, err)
 	require.Equal(t, []string{"Ann", "Bob"}, names)
+	name, err := bob.GuildName(t.Context())
+	require.NoError(t, err)
+	require.Equal(t, "Owls", name)
 
 	w.crash()
 	w.start()

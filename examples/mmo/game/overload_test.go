@@ -38,7 +38,7 @@ func TestSlowServerNamesTheOverload(t *testing.T) {
 		ctx := t.Context()
 		for name, request := range map[string]func() error{
 			"a call to another actor": func() error { return ann.FoundGuild(ctx, "Knights") },
-			"a save":                  func() error { _, err := ann.Buy(ctx, 2, 1, 1); return err },
+			"a save":                  func() error { _, err := ann.Buy(ctx, 2, 1, 1, 0); return err },
 		} {
 			isSlow.Store(true)
 			err := request()

@@ -56,6 +56,8 @@ type PlayerData struct {
 	Slain  []int32 // kills that the quests have not been told yet
 
 	Watching bool // the player is a spectator, and stays out of the world
+
+	Requests []int64 // the numbers of the last sales and letters, oldest first (G2)
 }
 
 // Player is a character. A client can call only its own Player, and the commands of its line.
@@ -66,6 +68,7 @@ type Player struct {
 	ids      *troupe.IDSource
 	arrival  troupe.Timer
 	rankedXP int64 // the experience last sent to the rank list
+	counted  countedPlace
 	// offlineSince is the time since which the player has had no session.
 	offlineSince time.Time
 }
@@ -135,11 +138,7 @@ func (p *Player) touch(ctx context.Context) {
 	}
 	p.sendStats(ctx)
 	p.joinChannels()
-	if d := &p.Doc.Data; d.XP != p.rankedXP {
-		p.rankedXP = d.XP
-		level, _ := levelOf(d.XP)
-		_ = RankOf(p).SendScore(Standing{ID: p.ID(), Name: d.Name, Level: level, XP: d.XP, Guild: d.Guild})
-	}
+	p.sendScore()
 }
 
 // spread gives each player another offset in a period, so that their timers do not all fire at once.

@@ -12,16 +12,18 @@ import (
 // Buy buys from the shop, and saves before it replies (G1). The client chooses number. A repeated number
 // returns the first receipt (G2), so a client can safely retry after an unknown outcome.
 //
+// price is the Ware.Price that the player has seen, or 0 to accept any. Buy returns ErrPrice if it has changed.
+//
 //troupe:client
 //troupe:max 64
-func (p *Player) Buy(ctx context.Context, item, count int32, number int64) (Receipt, error) {
+func (p *Player) Buy(ctx context.Context, item, count int32, number, price int64) (Receipt, error) {
 	d := &p.Doc.Data
 	for _, r := range d.Purchases {
 		if r.Number == number {
 			return r, p.Doc.Save(ctx) // the first call may have failed to save
 		}
 	}
-	receipt, err := p.buy(item, count, number)
+	receipt, err := p.buy(item, count, number, price)
 	if err != nil {
 		return Receipt{}, err
 	}
@@ -33,7 +35,7 @@ func (p *Player) Buy(ctx context.Context, item, count int32, number int64) (Rece
 }
 
 // buy changes the document.
-func (p *Player) buy(item, count int32, number int64) (Receipt, error) {
+func (p *Player) buy(item, count int32, number, price int64) (Receipt, error) {
 	d := &p.Doc.Data
 	t := p.content.Tables()
 	for _, ware := range t.Shop {
@@ -44,6 +46,8 @@ func (p *Player) buy(item, count int32, number int64) (Receipt, error) {
 		switch {
 		case count < 1 || count > 99:
 			return Receipt{}, ErrCount
+		case price != 0 && price != ware.Price:
+			return Receipt{}, ErrPrice
 		case d.Gold < cost:
 			return Receipt{}, ErrPoor
 		case d.Bag[item]+count > maxStack:
@@ -62,11 +66,15 @@ func (p *Player) buy(item, count int32, number int64) (Receipt, error) {
 	return Receipt{}, ErrNoItem
 }
 
-// Sell sells items at half their price and returns the gold.
+// Sell sells items at half their price and returns the player's gold. A repeated number has no effect (G2).
+// price is as for Buy.
 //
 //troupe:client
-func (p *Player) Sell(ctx context.Context, item, count int32) (int64, error) {
+func (p *Player) Sell(ctx context.Context, item, count int32, number, price int64) (int64, error) {
 	d := &p.Doc.Data
+	if d.hasRequest(number) {
+		return d.Gold, p.Doc.Save(ctx) // the first call may have failed to save
+	}
 	it, ok := p.content.Tables().Items[item]
 	switch {
 	case !ok:
@@ -75,8 +83,11 @@ func (p *Player) Sell(ctx context.Context, item, count int32) (int64, error) {
 		return 0, ErrCount
 	case d.Bag[item] < count:
 		return 0, ErrNoItem
+	case price != 0 && price != it.Price:
+		return 0, ErrPrice
 	}
 	d.book(it.Price/2*int64(count), item, -count)
+	d.addRequest(number)
 	if err := p.Doc.Save(ctx); err != nil {
 		return 0, err
 	}

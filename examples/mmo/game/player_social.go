@@ -53,7 +53,7 @@ func (p *Player) Say(ctx context.Context, channel, to, text string) error {
 		}
 		return p.say(guildChannel(d.Guild), line)
 	case ChannelWhisper:
-		id, err := p.lookUp(ctx, to)
+		id, name, err := p.lookUp(ctx, to)
 		if err != nil {
 			return err
 		}
@@ -61,7 +61,7 @@ func (p *Player) Say(ctx context.Context, channel, to, text string) error {
 		if err := PlayerOf(p, id).SendHear(line, p.ID()); err != nil {
 			return err
 		}
-		line.From = "to " + to
+		line.From = "to " + name
 		p.push(EventChat, line)
 		return nil
 	}
@@ -87,12 +87,19 @@ func (p *Player) Unheard(_ context.Context, name string) error {
 	return nil
 }
 
-func (p *Player) lookUp(ctx context.Context, name string) (int64, error) {
-	name, err := cleanName(name)
+// lookUp returns the character of a name, and the name as its owner has spelled it.
+func (p *Player) lookUp(ctx context.Context, typed string) (id int64, name string, err error) {
+	typed, err = cleanName(typed)
 	if err != nil {
-		return 0, ErrNobody
+		return 0, "", ErrNobody
 	}
-	return NamesForName(p, fold(name)).Find(ctx, name)
+	return NamesForName(p, fold(typed)).Owner(ctx, typed)
+}
+
+// Owner is Find, but also returns the name as its owner has spelled it.
+func (n *Names) Owner(ctx context.Context, typed string) (id int64, name string, err error) {
+	id, err = n.Find(ctx, typed)
+	return id, n.doc.Data.Owners[fold(typed)].Name, err
 }
 
 // channels returns the chat channels that the player listens to.
@@ -177,18 +184,26 @@ func (p *Player) GuildMembers(ctx context.Context) ([]string, error) {
 	return GuildNamed(p, p.Doc.Data.Guild).Members(ctx)
 }
 
-// Ranking returns the best players.
+// GuildName returns the name of the player's guild as its founder has spelled it, or "" without a guild.
 //
 //troupe:client
-func (p *Player) Ranking(ctx context.Context) ([]Standing, error) { return RankOf(p).Top(ctx, 20) }
+func (p *Player) GuildName(ctx context.Context) (string, error) {
+	if p.Doc.Data.Guild == "" {
+		return "", nil
+	}
+	return GuildNamed(p, p.Doc.Data.Guild).Spelling(ctx)
+}
 
 // Write sends a letter, which may carry gold and items. It saves before it replies. The letter arrives even
-// if the recipient is offline or a node crashes.
+// if the recipient is offline or a node crashes. A repeated number has no effect (G2).
 //
 //troupe:client
 //troupe:max 2048
-func (p *Player) Write(ctx context.Context, to, subject, text string, gold int64, item, count int32) error {
+func (p *Player) Write(ctx context.Context, to, subject, text string, gold int64, item, count int32, number int64) error {
 	d := &p.Doc.Data
+	if d.hasRequest(number) {
+		return p.Doc.Save(ctx) // the first call may have failed to save
+	}
 	if n := utf8.RuneCountInString(text); n > maxText || utf8.RuneCountInString(subject) > 40 {
 		return ErrText
 	}
@@ -200,7 +215,7 @@ func (p *Player) Write(ctx context.Context, to, subject, text string, gold int64
 	case count > 0 && d.Bag[item] < count:
 		return ErrNoItem
 	}
-	other, err := p.lookUp(ctx, to)
+	other, _, err := p.lookUp(ctx, to)
 	if err != nil {
 		return err
 	}
@@ -221,6 +236,7 @@ func (p *Player) Write(ctx context.Context, to, subject, text string, gold int64
 		return err
 	}
 	d.book(-gold, item, -count)
+	d.addRequest(number)
 	return p.Doc.Save(ctx) // saves the letter and the removal of its attachments together
 }
 

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/troupe-go/troupe"
 )
@@ -37,7 +36,7 @@ type Trade struct {
 //troupe:client
 //troupe:max 64
 func (p *Player) OpenTrade(ctx context.Context, name string) error {
-	partner, err := p.lookUp(ctx, name)
+	partner, partnerName, err := p.lookUp(ctx, name)
 	if err != nil {
 		return err
 	}
@@ -48,7 +47,7 @@ func (p *Player) OpenTrade(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	return p.commitTrade(ctx, PlayerOf(p, p.ID()).StepBeginTrade(id, partner, strings.TrimSpace(name)), PlayerOf(p, partner).StepBeginTrade(id, p.ID(), p.Doc.Data.Name))
+	return p.commitTrade(ctx, PlayerOf(p, p.ID()).StepBeginTrade(id, partner, partnerName), PlayerOf(p, partner).StepBeginTrade(id, p.ID(), p.Doc.Data.Name))
 }
 
 // OfferTrade replaces the player's offer, which withdraws the confirmations of both players.

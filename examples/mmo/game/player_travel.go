@@ -149,6 +149,20 @@ func (p *Player) SwitchLine(ctx context.Context, key string) error {
 	return p.JoinRoom(ctx, troupe.Name(KindLine, key))
 }
 
+// SwitchToOtherLine moves the player to any other line of its zone. It opens a line if no other has room.
+//
+//troupe:client
+func (p *Player) SwitchToOtherLine(ctx context.Context) error {
+	if p.Doc.Data.Zone == Crypt {
+		return ErrNoLine
+	}
+	p.SkipLastRoom()
+	if err := p.leaveLine(ctx); err != nil {
+		return err
+	}
+	return p.arrive(ctx)
+}
+
 // WatchLine makes the player a spectator of a line of its zone, until Join.
 //
 //troupe:client

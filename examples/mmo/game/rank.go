@@ -4,6 +4,7 @@ package game
 
 import (
 	"context"
+	"slices"
 	"sort"
 
 	"github.com/troupe-go/troupe"
@@ -53,4 +54,14 @@ func (r *Rank) Score(_ context.Context, s Standing) error {
 func (r *Rank) Top(_ context.Context, n int32) ([]Standing, error) {
 	top := r.doc.Data.Top
 	return append([]Standing(nil), top[:min(int(max(n, 0)), len(top))]...), nil
+}
+
+// Place returns a player's place, counted from 1. For a player who is not in the list, it returns the place after the last.
+func (r *Rank) Place(_ context.Context, player int64) (int64, error) {
+	top := r.doc.Data.Top
+	i := slices.IndexFunc(top, func(s Standing) bool { return s.ID == player })
+	if i < 0 {
+		i = len(top)
+	}
+	return int64(i + 1), nil
 }

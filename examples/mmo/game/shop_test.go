@@ -13,7 +13,7 @@ import (
 func TestAcknowledgedPurchaseSurvivesACrash(t *testing.T) {
 	w := newWorld(t)
 	id := w.hero("Ann")
-	receipt, err := PlayerOf(w.node, id).Buy(t.Context(), 1, 2, 77)
+	receipt, err := PlayerOf(w.node, id).Buy(t.Context(), 1, 2, 77, 0)
 	require.NoError(t, err)
 	require.Equal(t, int64(startGold-24), receipt.Gold)
 
@@ -27,18 +27,50 @@ func TestAcknowledgedPurchaseSurvivesACrash(t *testing.T) {
 func TestSameNumberBuysOnce(t *testing.T) {
 	w := newWorld(t)
 	id := w.hero("Ann")
-	first, err := PlayerOf(w.node, id).Buy(t.Context(), 1, 1, 5)
+	first, err := PlayerOf(w.node, id).Buy(t.Context(), 1, 1, 5, 0)
 	require.NoError(t, err)
-	again, err := PlayerOf(w.node, id).Buy(t.Context(), 1, 1, 5)
+	again, err := PlayerOf(w.node, id).Buy(t.Context(), 1, 1, 5, 0)
 	require.NoError(t, err)
 	require.Equal(t, first, again)
 
 	w.crash()
 	w.start()
-	after, err := PlayerOf(w.node, id).Buy(t.Context(), 1, 1, 5)
+	after, err := PlayerOf(w.node, id).Buy(t.Context(), 1, 1, 5, 0)
 	require.NoError(t, err)
 	require.Equal(t, first, after)
 	require.Equal(t, int32(1), count(w.sheet(id).Bag, 1))
+}
+
+func TestChangedPriceIsRefused(t *testing.T) {
+	w := newWorld(t)
+	id := w.hero("Ann")
+	player := PlayerOf(w.node, id)
+	_, err := player.Buy(t.Context(), potion, 1, 1, 11)
+	require.ErrorIs(t, err, ErrPrice)
+	_, err = player.Sell(t.Context(), bread, 1, 2, 8)
+	require.ErrorIs(t, err, ErrPrice)
+	require.EqualValues(t, startGold, w.sheet(id).Gold)
+
+	_, err = player.Buy(t.Context(), potion, 1, 1, 12)
+	require.NoError(t, err)
+	_, err = player.Sell(t.Context(), bread, 1, 2, 5)
+	require.NoError(t, err)
+	require.EqualValues(t, startGold-12+2, w.sheet(id).Gold)
+}
+
+func TestSameNumberSellsAndWritesOnce(t *testing.T) {
+	w := newWorld(t)
+	id := w.hero("Ann")
+	w.hero("Bob")
+	for range 2 {
+		player := PlayerOf(w.node, id)
+		_, err := player.Sell(t.Context(), bread, 1, 1, 0)
+		require.NoError(t, err)
+		require.NoError(t, player.Write(t.Context(), "Bob", "", "", 100, 0, 0, 2))
+		w.crash()
+		w.start()
+	}
+	require.EqualValues(t, startGold+2-100, w.sheet(id).Gold)
 }
 
 func TestShopRefuses(t *testing.T) {
@@ -56,7 +88,7 @@ func TestShopRefuses(t *testing.T) {
 		"more than we have": {5, 3, ErrPoor},
 	} {
 		t.Run(name, func(t *testing.T) {
-			_, err := player.Buy(t.Context(), c.item, c.count, 1)
+			_, err := player.Buy(t.Context(), c.item, c.count, 1, 0)
 			require.ErrorIs(t, err, c.want)
 		})
 	}
@@ -95,9 +127,18 @@ func TestNamesAreUnique(t *testing.T) {
 	w.start()
 	_, err := ReserveName(t.Context(), w.node, "robin", "somebody new")
 	require.ErrorIs(t, err, ErrSecret, "the reservation is durable")
-	for _, bad := range []string{"", "ab", "seventeen-letters", "a b c", "naïve", "<b>x</b>"} {
+	for _, bad := range []string{"", "ab", "seventeen-letters", "a b c", "<b>x</b>", "\u0410nn", "Ann\u3164", "Ann\ufe0f", "\u0301Ann", "Ann\xff"} {
 		_, err := ReserveName(t.Context(), w.node, bad, "s")
 		require.ErrorIs(t, err, ErrName, "%q", bad)
+	}
+}
+
+func TestNamesHaveLettersOfAnyAlphabet(t *testing.T) {
+	w := newWorld(t)
+	for name, sameName := range map[string]string{
+		"Jürgen": "JU\u0308RGEN", "Дмитрий-Иванович": "дмитрий-иванович", "诸葛亮": "诸葛亮", "अर्जुन": "अर्जुन", "Robin": "Ｒｏｂｉｎ",
+	} {
+		require.Equal(t, w.hero(name), mustFind(t, w, sameName), name)
 	}
 }
 

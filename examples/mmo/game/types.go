@@ -13,7 +13,7 @@ var (
 	ErrPoor     = &troupe.UserError{Code: 1, Text: "not enough gold"}
 	ErrNoItem   = &troupe.UserError{Code: 2, Text: "no such item"}
 	ErrCount    = &troupe.UserError{Code: 3, Text: "that is not a number of things"}
-	ErrName     = &troupe.UserError{Code: 4, Text: "a name has 3 to 16 letters, digits or dashes"}
+	ErrName     = &troupe.UserError{Code: 4, Text: "a name has 3 to 16 letters of one alphabet, digits or dashes"}
 	ErrSecret   = &troupe.UserError{Code: 5, Text: "this name belongs to somebody else"}
 	ErrNobody   = &troupe.UserError{Code: 6, Text: "nobody has this name"}
 	ErrText     = &troupe.UserError{Code: 8, Text: "a text has 1 to 200 characters"}
@@ -31,6 +31,7 @@ var (
 	ErrTradeConflict = &troupe.UserError{Code: 19, Text: "the other player is busy; try again"}
 
 	ErrNoLine = &troupe.UserError{Code: 20, Text: "this zone has no such line"}
+	ErrPrice  = &troupe.UserError{Code: 21, Text: "the price has changed; check it and try again"}
 )
 
 // Limits of the game.

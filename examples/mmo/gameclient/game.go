@@ -151,31 +151,61 @@ func (r PlayerClient) SendSkipTasks() error {
 	return r.session.SendRoute(r.route, 35, nil)
 }
 
+// Ranking calls the handler Player.Ranking and waits for its reply.
+//
+// Ranking returns the best players.
+func (r PlayerClient) Ranking(ctx context.Context) ([]Standing, error) {
+	reply, err := client.Invoke(ctx, r.session, r.route, 11, wire.AppendEmpty, playerRankingParseReply, wire.Empty{})
+	return reply.R0, err
+}
+
+// SendRanking sends a one-way message to Player.Ranking without waiting.
+func (r PlayerClient) SendRanking() error {
+	return r.session.SendRoute(r.route, 11, nil)
+}
+
+// RankPlace calls the handler Player.RankPlace and waits for its reply.
+//
+// RankPlace returns the player's place in the ranking, counted from 1. Below the rank list, the place can be
+// as old as recountAfter, and players with equal experience share it.
+func (r PlayerClient) RankPlace(ctx context.Context) (int64, error) {
+	reply, err := client.Invoke(ctx, r.session, r.route, 60, wire.AppendEmpty, playerRankPlaceParseReply, wire.Empty{})
+	return reply.R0, err
+}
+
+// SendRankPlace sends a one-way message to Player.RankPlace without waiting.
+func (r PlayerClient) SendRankPlace() error {
+	return r.session.SendRoute(r.route, 60, nil)
+}
+
 // Buy calls the handler Player.Buy and waits for its reply.
 //
 // Buy buys from the shop, and saves before it replies (G1). The client chooses number. A repeated number
 // returns the first receipt (G2), so a client can safely retry after an unknown outcome.
-func (r PlayerClient) Buy(ctx context.Context, item int32, count int32, number int64) (Receipt, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 17, playerBuyAppendArgs, playerBuyParseReply, playerBuyArgs{Item: item, Count: count, Number: number})
+//
+// price is the Ware.Price that the player has seen, or 0 to accept any. Buy returns ErrPrice if it has changed.
+func (r PlayerClient) Buy(ctx context.Context, item int32, count int32, number int64, price int64) (Receipt, error) {
+	reply, err := client.Invoke(ctx, r.session, r.route, 17, playerBuyAppendArgs, playerBuyParseReply, playerBuyArgs{Item: item, Count: count, Number: number, Price: price})
 	return reply.R0, err
 }
 
 // SendBuy sends a one-way message to Player.Buy without waiting.
-func (r PlayerClient) SendBuy(item int32, count int32, number int64) error {
-	return r.session.SendRoute(r.route, 17, playerBuyAppendArgs(nil, &playerBuyArgs{Item: item, Count: count, Number: number}))
+func (r PlayerClient) SendBuy(item int32, count int32, number int64, price int64) error {
+	return r.session.SendRoute(r.route, 17, playerBuyAppendArgs(nil, &playerBuyArgs{Item: item, Count: count, Number: number, Price: price}))
 }
 
 // Sell calls the handler Player.Sell and waits for its reply.
 //
-// Sell sells items at half their price and returns the gold.
-func (r PlayerClient) Sell(ctx context.Context, item int32, count int32) (int64, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 18, playerSellAppendArgs, playerSellParseReply, playerSellArgs{Item: item, Count: count})
+// Sell sells items at half their price and returns the player's gold. A repeated number has no effect (G2).
+// price is as for Buy.
+func (r PlayerClient) Sell(ctx context.Context, item int32, count int32, number int64, price int64) (int64, error) {
+	reply, err := client.Invoke(ctx, r.session, r.route, 18, playerSellAppendArgs, playerSellParseReply, playerSellArgs{Item: item, Count: count, Number: number, Price: price})
 	return reply.R0, err
 }
 
 // SendSell sends a one-way message to Player.Sell without waiting.
-func (r PlayerClient) SendSell(item int32, count int32) error {
-	return r.session.SendRoute(r.route, 18, playerSellAppendArgs(nil, &playerSellArgs{Item: item, Count: count}))
+func (r PlayerClient) SendSell(item int32, count int32, number int64, price int64) error {
+	return r.session.SendRoute(r.route, 18, playerSellAppendArgs(nil, &playerSellArgs{Item: item, Count: count, Number: number, Price: price}))
 }
 
 // Wares calls the handler Player.Wares and waits for its reply.
@@ -256,31 +286,31 @@ func (r PlayerClient) SendGuildMembers() error {
 	return r.session.SendRoute(r.route, 10, nil)
 }
 
-// Ranking calls the handler Player.Ranking and waits for its reply.
+// GuildName calls the handler Player.GuildName and waits for its reply.
 //
-// Ranking returns the best players.
-func (r PlayerClient) Ranking(ctx context.Context) ([]Standing, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 11, wire.AppendEmpty, playerRankingParseReply, wire.Empty{})
+// GuildName returns the name of the player's guild as its founder has spelled it, or "" without a guild.
+func (r PlayerClient) GuildName(ctx context.Context) (string, error) {
+	reply, err := client.Invoke(ctx, r.session, r.route, 61, wire.AppendEmpty, playerGuildNameParseReply, wire.Empty{})
 	return reply.R0, err
 }
 
-// SendRanking sends a one-way message to Player.Ranking without waiting.
-func (r PlayerClient) SendRanking() error {
-	return r.session.SendRoute(r.route, 11, nil)
+// SendGuildName sends a one-way message to Player.GuildName without waiting.
+func (r PlayerClient) SendGuildName() error {
+	return r.session.SendRoute(r.route, 61, nil)
 }
 
 // Write calls the handler Player.Write and waits for its reply.
 //
 // Write sends a letter, which may carry gold and items. It saves before it replies. The letter arrives even
-// if the recipient is offline or a node crashes.
-func (r PlayerClient) Write(ctx context.Context, to string, subject string, text string, gold int64, item int32, count int32) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 12, playerWriteAppendArgs, wire.ParseEmpty, playerWriteArgs{To: to, Subject: subject, Text: text, Gold: gold, Item: item, Count: count})
+// if the recipient is offline or a node crashes. A repeated number has no effect (G2).
+func (r PlayerClient) Write(ctx context.Context, to string, subject string, text string, gold int64, item int32, count int32, number int64) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 12, playerWriteAppendArgs, wire.ParseEmpty, playerWriteArgs{To: to, Subject: subject, Text: text, Gold: gold, Item: item, Count: count, Number: number})
 	return err
 }
 
 // SendWrite sends a one-way message to Player.Write without waiting.
-func (r PlayerClient) SendWrite(to string, subject string, text string, gold int64, item int32, count int32) error {
-	return r.session.SendRoute(r.route, 12, playerWriteAppendArgs(nil, &playerWriteArgs{To: to, Subject: subject, Text: text, Gold: gold, Item: item, Count: count}))
+func (r PlayerClient) SendWrite(to string, subject string, text string, gold int64, item int32, count int32, number int64) error {
+	return r.session.SendRoute(r.route, 12, playerWriteAppendArgs(nil, &playerWriteArgs{To: to, Subject: subject, Text: text, Gold: gold, Item: item, Count: count, Number: number}))
 }
 
 // Inbox calls the handler Player.Inbox and waits for its reply.
@@ -403,6 +433,19 @@ func (r PlayerClient) SendSwitchLine(key string) error {
 	return r.session.SendRoute(r.route, 49, playerSwitchLineAppendArgs(nil, &playerSwitchLineArgs{Key: key}))
 }
 
+// SwitchToOtherLine calls the handler Player.SwitchToOtherLine and waits for its reply.
+//
+// SwitchToOtherLine moves the player to any other line of its zone. It opens a line if no other has room.
+func (r PlayerClient) SwitchToOtherLine(ctx context.Context) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 62, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
+	return err
+}
+
+// SendSwitchToOtherLine sends a one-way message to Player.SwitchToOtherLine without waiting.
+func (r PlayerClient) SendSwitchToOtherLine() error {
+	return r.session.SendRoute(r.route, 62, nil)
+}
+
 // WatchLine calls the handler Player.WatchLine and waits for its reply.
 //
 // WatchLine makes the player a spectator of a line of its zone, until Join.
@@ -521,10 +564,19 @@ type playerUseArgs struct {
 	Item int32 `troupe:"1"`
 }
 
+type playerRankingReply struct {
+	R0 []Standing `troupe:"1"`
+}
+
+type playerRankPlaceReply struct {
+	R0 int64 `troupe:"1"`
+}
+
 type playerBuyArgs struct {
 	Item   int32 `troupe:"1"`
 	Count  int32 `troupe:"2"`
 	Number int64 `troupe:"3"`
+	Price  int64 `troupe:"4"`
 }
 
 type playerBuyReply struct {
@@ -532,8 +584,10 @@ type playerBuyReply struct {
 }
 
 type playerSellArgs struct {
-	Item  int32 `troupe:"1"`
-	Count int32 `troupe:"2"`
+	Item   int32 `troupe:"1"`
+	Count  int32 `troupe:"2"`
+	Number int64 `troupe:"3"`
+	Price  int64 `troupe:"4"`
 }
 
 type playerSellReply struct {
@@ -562,8 +616,8 @@ type playerGuildMembersReply struct {
 	R0 []string `troupe:"1"`
 }
 
-type playerRankingReply struct {
-	R0 []Standing `troupe:"1"`
+type playerGuildNameReply struct {
+	R0 string `troupe:"1"`
 }
 
 type playerWriteArgs struct {
@@ -573,6 +627,7 @@ type playerWriteArgs struct {
 	Gold    int64  `troupe:"4"`
 	Item    int32  `troupe:"5"`
 	Count   int32  `troupe:"6"`
+	Number  int64  `troupe:"7"`
 }
 
 type playerInboxReply struct {
@@ -734,6 +789,15 @@ type CreatureState struct {
 
 // LiveView returns the number that identifies the view.
 func (*CreatureState) LiveView() int32 { return 2 }
+
+// DamagePlaceEvent is what clients see of DamagePlace. Receive it with a live.Events[DamagePlaceEvent].
+type DamagePlaceEvent struct {
+	Place  int32 `troupe:"1" live:"all"`
+	Damage int32 `troupe:"2" live:"all"`
+}
+
+// LiveView returns the number that identifies the view.
+func (*DamagePlaceEvent) LiveView() int32 { return 6 }
 
 // DefeatedEvent is what clients see of Defeated. Receive it with a live.Events[DefeatedEvent].
 type DefeatedEvent struct {
@@ -938,6 +1002,58 @@ func playerUseAppendArgs(b []byte, m *playerUseArgs) []byte {
 	return b
 }
 
+func playerRankingParseReply(b []byte, m *playerRankingReply) error {
+	*m = playerRankingReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // R0
+			n := len(m.R0)
+			if n == cap(m.R0) {
+				m.R0 = append(m.R0, make([]Standing, wire.CountAt(b, i, tag))...)
+			}
+			m.R0 = m.R0[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseStanding(content, &m.R0[n], 2); err != nil {
+					return wire.InField("playerRankingReply.R0", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerRankingReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerRankPlaceParseReply(b []byte, m *playerRankPlaceReply) error {
+	*m = playerRankPlaceReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // R0
+			m.R0 = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerRankPlaceReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
 func playerBuyAppendArgs(b []byte, m *playerBuyArgs) []byte {
 	if m.Item != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Item))
@@ -947,6 +1063,9 @@ func playerBuyAppendArgs(b []byte, m *playerBuyArgs) []byte {
 	}
 	if m.Number != 0 {
 		b = wire.PutVarint(b, 0x18, uint64(m.Number))
+	}
+	if m.Price != 0 {
+		b = wire.PutVarint(b, 0x20, uint64(m.Price))
 	}
 	return b
 }
@@ -983,6 +1102,12 @@ func playerSellAppendArgs(b []byte, m *playerSellArgs) []byte {
 	}
 	if m.Count != 0 {
 		b = wire.PutVarint(b, 0x10, uint64(m.Count))
+	}
+	if m.Number != 0 {
+		b = wire.PutVarint(b, 0x18, uint64(m.Number))
+	}
+	if m.Price != 0 {
+		b = wire.PutVarint(b, 0x20, uint64(m.Price))
 	}
 	return b
 }
@@ -1087,8 +1212,8 @@ func playerGuildMembersParseReply(b []byte, m *playerGuildMembersReply) error {
 	return nil
 }
 
-func playerRankingParseReply(b []byte, m *playerRankingReply) error {
-	*m = playerRankingReply{}
+func playerGuildNameParseReply(b []byte, m *playerGuildNameReply) error {
+	*m = playerGuildNameReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -1097,22 +1222,12 @@ func playerRankingParseReply(b []byte, m *playerRankingReply) error {
 		i = next
 		switch tag {
 		case 0xa: // R0
-			n := len(m.R0)
-			if n == cap(m.R0) {
-				m.R0 = append(m.R0, make([]Standing, wire.CountAt(b, i, tag))...)
-			}
-			m.R0 = m.R0[:n+1]
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParseStanding(content, &m.R0[n], 2); err != nil {
-					return wire.InField("playerRankingReply.R0", err)
-				}
-			}
+			m.R0, i = wire.TextAt(b, i)
 		default:
 			i = wire.SkipAt(b, i, tag, 1)
 		}
 		if i < 0 {
-			return wire.Refused("playerRankingReply 1:R0", tag, i)
+			return wire.Refused("playerGuildNameReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -1136,6 +1251,9 @@ func playerWriteAppendArgs(b []byte, m *playerWriteArgs) []byte {
 	}
 	if m.Count != 0 {
 		b = wire.PutVarint(b, 0x30, uint64(m.Count))
+	}
+	if m.Number != 0 {
+		b = wire.PutVarint(b, 0x38, uint64(m.Number))
 	}
 	return b
 }

@@ -18,9 +18,9 @@ import (
 // forClients is what a client may call. Whoever marks another method has to say
 // so here.
 var forClients = []string{
-	"Buy", "CancelTrade", "Claim", "ConfirmTrade", "CreateParty", "EnterDungeon", "FoundGuild", "GuildMembers", "Inbox", "Join", "JoinGuild", "JoinParty",
-	"Leave", "LeaveGuild", "LeaveParty", "Lines", "OfferTrade", "OpenTrade", "Ranking", "RemoveFromParty", "ReturnHome", "RoomCall", "RoomSend",
-	"Say", "Sell", "Sheet", "SkipTasks", "SwitchLine", "Use", "Walked", "Wares", "WatchLine", "Where", "Write",
+	"Buy", "CancelTrade", "Claim", "ConfirmTrade", "CreateParty", "EnterDungeon", "FoundGuild", "GuildMembers", "GuildName", "Inbox", "Join", "JoinGuild",
+	"JoinParty", "Leave", "LeaveGuild", "LeaveParty", "Lines", "OfferTrade", "OpenTrade", "RankPlace", "Ranking", "RemoveFromParty", "ReturnHome", "RoomCall",
+	"RoomSend", "Say", "Sell", "Sheet", "SkipTasks", "SwitchLine", "SwitchToOtherLine", "Use", "Walked", "Wares", "WatchLine", "Where", "Write",
 }
 
 // TestUnmarkedMethodsAreRefused tries every method of every kind of the game

@@ -7,18 +7,19 @@ import (
 	"fmt"
 	"io/fs"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 )
 
-// contentPolicy lets the page load its own files and open WebSockets to gates
-// on this machine, nothing else.
+// contentPolicy lets the page connect to its own server, and to gates on the browser's machine.
 const contentPolicy = "default-src 'self'; connect-src 'self' ws://127.0.0.1:* ws://localhost:*; " +
 	"img-src 'self' data:; style-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
 
 func (s *Server) handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /login", s.serveLogin)
+	mux.HandleFunc("GET /gate", s.serveGate)
 	mux.HandleFunc("GET /api/live", s.live)
 	mux.HandleFunc("POST /api/kill", s.killRequest)
 	desk := http.StripPrefix("/admin", http.HandlerFunc(s.serveDesk))
@@ -28,6 +29,19 @@ func (s *Server) handler() http.Handler {
 		mux.Handle("GET /", cached(s.cfg.Page))
 	}
 	return sameSite(mux)
+}
+
+// serveGate connects a page on another machine, which cannot reach the gates' loopback addresses. The query
+// has such an address. If that gate is not running in this process, another one takes the session.
+func (s *Server) serveGate(w http.ResponseWriter, r *http.Request) {
+	up := s.Instances()
+	if len(up) == 0 {
+		http.Error(w, ErrDown.Error(), http.StatusServiceUnavailable)
+		return
+	}
+	address := r.URL.Query().Get("address")
+	wanted := slices.IndexFunc(up, func(i *Instance) bool { return i.Gate.Info().WebSocket == address })
+	up[max(wanted, 0)].Gate.WebSocketHandler().ServeHTTP(w, r)
 }
 
 // cached serves the built page. File names under assets carry a hash.

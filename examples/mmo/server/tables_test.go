@@ -104,7 +104,7 @@ func (o *operator) player(name string) game.PlayerRef {
 
 // price returns what a player pays for a potion.
 func (o *operator) price(name string) int64 {
-	receipt, err := o.player(name).Buy(o.t.Context(), 1, 1, time.Now().UnixNano())
+	receipt, err := o.player(name).Buy(o.t.Context(), 1, 1, time.Now().UnixNano(), 0)
 	require.NoError(o.t, err)
 	return receipt.Price
 }

@@ -163,7 +163,7 @@ func TestContentIsReloadedWhileRunning(t *testing.T) {
 	require.NoError(t, err)
 	h := enter(t, s, "Ann")
 	buy := func(number int64) int64 {
-		r, err := h.Buy(t.Context(), 1, 1, number)
+		r, err := h.Buy(t.Context(), 1, 1, number, 0)
 		require.NoError(t, err)
 		return r.Gold
 	}
