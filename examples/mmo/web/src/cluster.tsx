@@ -80,7 +80,7 @@ function NodeRow({ world, node, alone }: { world: World; node: NodeState; alone:
         {zones.length > 0 && <small class="zones">{zones.map((z) => z.name).join(", ")}</small>}
       </div>
       {!alone && <button class={sure ? "kill sure" : "kill"} disabled={!node.up} data-kill={node.name}
-        onClick={() => { if (sure) void world.kill(node.name); setSure(!sure); }}>{sure ? "Sure?" : "Kill"}</button>}
+        onClick={() => { if (sure) void world.attempt(() => world.kill(node.name)); setSure(!sure); }}>{sure ? "Sure?" : "Kill"}</button>}
     </li>
   );
 }

@@ -242,27 +242,53 @@ export class PlayerClient {
     this.caller.send(35, encodePlayerSkipTasksArgs({}), this.route);
   }
 
+  /** Ranking returns the best players. */
+  async ranking(): Promise<Standing[]> {
+    const reply = await this.caller.call(11, encodePlayerRankingArgs({}), this.route);
+    return decodePlayerRankingReply(reply).r0;
+  }
+
+  /** sendRanking sends a one-way message. The server sends no reply and no error. */
+  sendRanking(): void {
+    this.caller.send(11, encodePlayerRankingArgs({}), this.route);
+  }
+
+  /** RankPlace returns the player's place in the ranking, counted from 1. Below the rank list, the place can be
+   * as old as recountAfter, and players with equal experience share it. */
+  async rankPlace(): Promise<bigint> {
+    const reply = await this.caller.call(60, encodePlayerRankPlaceArgs({}), this.route);
+    return decodePlayerRankPlaceReply(reply).r0;
+  }
+
+  /** sendRankPlace sends a one-way message. The server sends no reply and no error. */
+  sendRankPlace(): void {
+    this.caller.send(60, encodePlayerRankPlaceArgs({}), this.route);
+  }
+
   /** Buy buys from the shop, and saves before it replies (G1). The client chooses number. A repeated number
-   * returns the first receipt (G2), so a client can safely retry after an unknown outcome. */
-  async buy(item: number, count: number, number: bigint): Promise<Receipt> {
-    const reply = await this.caller.call(17, encodePlayerBuyArgs({ item, count, number }), this.route);
+   * returns the first receipt (G2), so a client can safely retry after an unknown outcome.
+   * 
+   * price is the Ware.Price that the player has seen, or 0 to accept any. Buy returns ErrPrice if it has changed. */
+  async buy(item: number, count: number, number: bigint, price: bigint): Promise<Receipt> {
+    const reply = await this.caller.call(17, encodePlayerBuyArgs({ item, count, number, price }), this.route);
     return decodePlayerBuyReply(reply).r0;
   }
 
   /** sendBuy sends a one-way message. The server sends no reply and no error. */
-  sendBuy(item: number, count: number, number: bigint): void {
-    this.caller.send(17, encodePlayerBuyArgs({ item, count, number }), this.route);
+  sendBuy(item: number, count: number, number: bigint, price: bigint): void {
+    this.caller.send(17, encodePlayerBuyArgs({ item, count, number, price }), this.route);
   }
 
-  /** Sell sells items at half their price and returns the gold. */
-  async sell(item: number, count: number): Promise<bigint> {
-    const reply = await this.caller.call(18, encodePlayerSellArgs({ item, count }), this.route);
+  /** Sell sells items at half their price and returns the player's gold. A repeated number has no effect (G2).
+   * price is as for Buy. */
+  async sell(item: number, count: number, number: bigint, price: bigint): Promise<bigint> {
+    const reply = await this.caller.call(18, encodePlayerSellArgs({ item, count, number, price }), this.route);
     return decodePlayerSellReply(reply).r0;
   }
 
   /** sendSell sends a one-way message. The server sends no reply and no error. */
-  sendSell(item: number, count: number): void {
-    this.caller.send(18, encodePlayerSellArgs({ item, count }), this.route);
+  sendSell(item: number, count: number, number: bigint, price: bigint): void {
+    this.caller.send(18, encodePlayerSellArgs({ item, count, number, price }), this.route);
   }
 
   /** Wares lists the items of the game. */
@@ -331,27 +357,27 @@ export class PlayerClient {
     this.caller.send(10, encodePlayerGuildMembersArgs({}), this.route);
   }
 
-  /** Ranking returns the best players. */
-  async ranking(): Promise<Standing[]> {
-    const reply = await this.caller.call(11, encodePlayerRankingArgs({}), this.route);
-    return decodePlayerRankingReply(reply).r0;
+  /** GuildName returns the name of the player's guild as its founder has spelled it, or "" without a guild. */
+  async guildName(): Promise<string> {
+    const reply = await this.caller.call(61, encodePlayerGuildNameArgs({}), this.route);
+    return decodePlayerGuildNameReply(reply).r0;
   }
 
-  /** sendRanking sends a one-way message. The server sends no reply and no error. */
-  sendRanking(): void {
-    this.caller.send(11, encodePlayerRankingArgs({}), this.route);
+  /** sendGuildName sends a one-way message. The server sends no reply and no error. */
+  sendGuildName(): void {
+    this.caller.send(61, encodePlayerGuildNameArgs({}), this.route);
   }
 
   /** Write sends a letter, which may carry gold and items. It saves before it replies. The letter arrives even
-   * if the recipient is offline or a node crashes. */
-  async write(to: string, subject: string, text: string, gold: bigint, item: number, count: number): Promise<void> {
-    const reply = await this.caller.call(12, encodePlayerWriteArgs({ to, subject, text, gold, item, count }), this.route);
+   * if the recipient is offline or a node crashes. A repeated number has no effect (G2). */
+  async write(to: string, subject: string, text: string, gold: bigint, item: number, count: number, number: bigint): Promise<void> {
+    const reply = await this.caller.call(12, encodePlayerWriteArgs({ to, subject, text, gold, item, count, number }), this.route);
     decodePlayerWriteReply(reply);
   }
 
   /** sendWrite sends a one-way message. The server sends no reply and no error. */
-  sendWrite(to: string, subject: string, text: string, gold: bigint, item: number, count: number): void {
-    this.caller.send(12, encodePlayerWriteArgs({ to, subject, text, gold, item, count }), this.route);
+  sendWrite(to: string, subject: string, text: string, gold: bigint, item: number, count: number, number: bigint): void {
+    this.caller.send(12, encodePlayerWriteArgs({ to, subject, text, gold, item, count, number }), this.route);
   }
 
   /** Inbox lists the letters. */
@@ -454,6 +480,17 @@ export class PlayerClient {
   /** sendSwitchLine sends a one-way message. The server sends no reply and no error. */
   sendSwitchLine(key: string): void {
     this.caller.send(49, encodePlayerSwitchLineArgs({ key }), this.route);
+  }
+
+  /** SwitchToOtherLine moves the player to any other line of its zone. It opens a line if no other has room. */
+  async switchToOtherLine(): Promise<void> {
+    const reply = await this.caller.call(62, encodePlayerSwitchToOtherLineArgs({}), this.route);
+    decodePlayerSwitchToOtherLineReply(reply);
+  }
+
+  /** sendSwitchToOtherLine sends a one-way message. The server sends no reply and no error. */
+  sendSwitchToOtherLine(): void {
+    this.caller.send(62, encodePlayerSwitchToOtherLineArgs({}), this.route);
   }
 
   /** WatchLine makes the player a spectator of a line of its zone, until Join. */
@@ -1619,16 +1656,136 @@ export function decodePlayerSkipTasksReply(bytes: Uint8Array): PlayerSkipTasksRe
   return readPlayerSkipTasksReply(openReader(bytes), bytes.length, {});
 }
 
+export interface PlayerRankingArgs {
+}
+
+function writePlayerRankingArgs(w: BinaryWriter, m: PlayerRankingArgs): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerRankingArgs(r: BinaryReader, end: number, m: PlayerRankingArgs): PlayerRankingArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerRankingArgs(m: PlayerRankingArgs): Uint8Array {
+  return writePlayerRankingArgs(openWriter(), m).finish();
+}
+
+export function decodePlayerRankingArgs(bytes: Uint8Array): PlayerRankingArgs {
+  return readPlayerRankingArgs(openReader(bytes), bytes.length, {});
+}
+
+export interface PlayerRankingReply {
+  r0: Standing[];
+}
+
+function writePlayerRankingReply(w: BinaryWriter, m: PlayerRankingReply): BinaryWriter {
+  for (const v of m.r0) {
+    writeStanding(w.tag(1, 2).fork(), v).join();
+  }
+  return w;
+}
+
+function readPlayerRankingReply(r: BinaryReader, end: number, m: PlayerRankingReply): PlayerRankingReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 10:
+        m.r0.push(readStanding(r, r.uint32() + r.pos, newStanding()));
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerRankingReply(m: PlayerRankingReply): Uint8Array {
+  return writePlayerRankingReply(openWriter(), m).finish();
+}
+
+export function decodePlayerRankingReply(bytes: Uint8Array): PlayerRankingReply {
+  return readPlayerRankingReply(openReader(bytes), bytes.length, { r0: [] });
+}
+
+export interface PlayerRankPlaceArgs {
+}
+
+function writePlayerRankPlaceArgs(w: BinaryWriter, m: PlayerRankPlaceArgs): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerRankPlaceArgs(r: BinaryReader, end: number, m: PlayerRankPlaceArgs): PlayerRankPlaceArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerRankPlaceArgs(m: PlayerRankPlaceArgs): Uint8Array {
+  return writePlayerRankPlaceArgs(openWriter(), m).finish();
+}
+
+export function decodePlayerRankPlaceArgs(bytes: Uint8Array): PlayerRankPlaceArgs {
+  return readPlayerRankPlaceArgs(openReader(bytes), bytes.length, {});
+}
+
+export interface PlayerRankPlaceReply {
+  r0: bigint;
+}
+
+function writePlayerRankPlaceReply(w: BinaryWriter, m: PlayerRankPlaceReply): BinaryWriter {
+  if (m.r0 !== BigInt(0)) w.tag(1, 0).int64(m.r0);
+  return w;
+}
+
+function readPlayerRankPlaceReply(r: BinaryReader, end: number, m: PlayerRankPlaceReply): PlayerRankPlaceReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 8:
+        m.r0 = BigInt(r.int64());
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerRankPlaceReply(m: PlayerRankPlaceReply): Uint8Array {
+  return writePlayerRankPlaceReply(openWriter(), m).finish();
+}
+
+export function decodePlayerRankPlaceReply(bytes: Uint8Array): PlayerRankPlaceReply {
+  return readPlayerRankPlaceReply(openReader(bytes), bytes.length, { r0: BigInt(0) });
+}
+
 export interface PlayerBuyArgs {
   item: number;
   count: number;
   number: bigint;
+  price: bigint;
 }
 
 function writePlayerBuyArgs(w: BinaryWriter, m: PlayerBuyArgs): BinaryWriter {
   if (m.item !== 0) w.tag(1, 0).int32(m.item);
   if (m.count !== 0) w.tag(2, 0).int32(m.count);
   if (m.number !== BigInt(0)) w.tag(3, 0).int64(m.number);
+  if (m.price !== BigInt(0)) w.tag(4, 0).int64(m.price);
   return w;
 }
 
@@ -1645,8 +1802,11 @@ function readPlayerBuyArgs(r: BinaryReader, end: number, m: PlayerBuyArgs): Play
       case 24:
         m.number = BigInt(r.int64());
         break;
+      case 32:
+        m.price = BigInt(r.int64());
+        break;
       default:
-        skip(r, no, type, [1, 2, 3]);
+        skip(r, no, type, [1, 2, 3, 4]);
     }
   }
   return finish(r, end, m);
@@ -1657,7 +1817,7 @@ export function encodePlayerBuyArgs(m: PlayerBuyArgs): Uint8Array {
 }
 
 export function decodePlayerBuyArgs(bytes: Uint8Array): PlayerBuyArgs {
-  return readPlayerBuyArgs(openReader(bytes), bytes.length, { item: 0, count: 0, number: BigInt(0) });
+  return readPlayerBuyArgs(openReader(bytes), bytes.length, { item: 0, count: 0, number: BigInt(0), price: BigInt(0) });
 }
 
 export interface PlayerBuyReply {
@@ -1697,11 +1857,15 @@ export function decodePlayerBuyReply(bytes: Uint8Array): PlayerBuyReply {
 export interface PlayerSellArgs {
   item: number;
   count: number;
+  number: bigint;
+  price: bigint;
 }
 
 function writePlayerSellArgs(w: BinaryWriter, m: PlayerSellArgs): BinaryWriter {
   if (m.item !== 0) w.tag(1, 0).int32(m.item);
   if (m.count !== 0) w.tag(2, 0).int32(m.count);
+  if (m.number !== BigInt(0)) w.tag(3, 0).int64(m.number);
+  if (m.price !== BigInt(0)) w.tag(4, 0).int64(m.price);
   return w;
 }
 
@@ -1715,8 +1879,14 @@ function readPlayerSellArgs(r: BinaryReader, end: number, m: PlayerSellArgs): Pl
       case 16:
         m.count = r.int32();
         break;
+      case 24:
+        m.number = BigInt(r.int64());
+        break;
+      case 32:
+        m.price = BigInt(r.int64());
+        break;
       default:
-        skip(r, no, type, [1, 2]);
+        skip(r, no, type, [1, 2, 3, 4]);
     }
   }
   return finish(r, end, m);
@@ -1727,7 +1897,7 @@ export function encodePlayerSellArgs(m: PlayerSellArgs): Uint8Array {
 }
 
 export function decodePlayerSellArgs(bytes: Uint8Array): PlayerSellArgs {
-  return readPlayerSellArgs(openReader(bytes), bytes.length, { item: 0, count: 0 });
+  return readPlayerSellArgs(openReader(bytes), bytes.length, { item: 0, count: 0, number: BigInt(0), price: BigInt(0) });
 }
 
 export interface PlayerSellReply {
@@ -2119,15 +2289,15 @@ export function decodePlayerGuildMembersReply(bytes: Uint8Array): PlayerGuildMem
   return readPlayerGuildMembersReply(openReader(bytes), bytes.length, { r0: [] });
 }
 
-export interface PlayerRankingArgs {
+export interface PlayerGuildNameArgs {
 }
 
-function writePlayerRankingArgs(w: BinaryWriter, m: PlayerRankingArgs): BinaryWriter {
+function writePlayerGuildNameArgs(w: BinaryWriter, m: PlayerGuildNameArgs): BinaryWriter {
   void m;
   return w;
 }
 
-function readPlayerRankingArgs(r: BinaryReader, end: number, m: PlayerRankingArgs): PlayerRankingArgs {
+function readPlayerGuildNameArgs(r: BinaryReader, end: number, m: PlayerGuildNameArgs): PlayerGuildNameArgs {
   while (r.pos < end) {
     const [no, type] = r.tag();
     switch (no * 8 + type) {
@@ -2138,31 +2308,29 @@ function readPlayerRankingArgs(r: BinaryReader, end: number, m: PlayerRankingArg
   return finish(r, end, m);
 }
 
-export function encodePlayerRankingArgs(m: PlayerRankingArgs): Uint8Array {
-  return writePlayerRankingArgs(openWriter(), m).finish();
+export function encodePlayerGuildNameArgs(m: PlayerGuildNameArgs): Uint8Array {
+  return writePlayerGuildNameArgs(openWriter(), m).finish();
 }
 
-export function decodePlayerRankingArgs(bytes: Uint8Array): PlayerRankingArgs {
-  return readPlayerRankingArgs(openReader(bytes), bytes.length, {});
+export function decodePlayerGuildNameArgs(bytes: Uint8Array): PlayerGuildNameArgs {
+  return readPlayerGuildNameArgs(openReader(bytes), bytes.length, {});
 }
 
-export interface PlayerRankingReply {
-  r0: Standing[];
+export interface PlayerGuildNameReply {
+  r0: string;
 }
 
-function writePlayerRankingReply(w: BinaryWriter, m: PlayerRankingReply): BinaryWriter {
-  for (const v of m.r0) {
-    writeStanding(w.tag(1, 2).fork(), v).join();
-  }
+function writePlayerGuildNameReply(w: BinaryWriter, m: PlayerGuildNameReply): BinaryWriter {
+  if (m.r0.length > 0) w.tag(1, 2).string(m.r0);
   return w;
 }
 
-function readPlayerRankingReply(r: BinaryReader, end: number, m: PlayerRankingReply): PlayerRankingReply {
+function readPlayerGuildNameReply(r: BinaryReader, end: number, m: PlayerGuildNameReply): PlayerGuildNameReply {
   while (r.pos < end) {
     const [no, type] = r.tag();
     switch (no * 8 + type) {
       case 10:
-        m.r0.push(readStanding(r, r.uint32() + r.pos, newStanding()));
+        m.r0 = r.string(true);
         break;
       default:
         skip(r, no, type, [1]);
@@ -2171,12 +2339,12 @@ function readPlayerRankingReply(r: BinaryReader, end: number, m: PlayerRankingRe
   return finish(r, end, m);
 }
 
-export function encodePlayerRankingReply(m: PlayerRankingReply): Uint8Array {
-  return writePlayerRankingReply(openWriter(), m).finish();
+export function encodePlayerGuildNameReply(m: PlayerGuildNameReply): Uint8Array {
+  return writePlayerGuildNameReply(openWriter(), m).finish();
 }
 
-export function decodePlayerRankingReply(bytes: Uint8Array): PlayerRankingReply {
-  return readPlayerRankingReply(openReader(bytes), bytes.length, { r0: [] });
+export function decodePlayerGuildNameReply(bytes: Uint8Array): PlayerGuildNameReply {
+  return readPlayerGuildNameReply(openReader(bytes), bytes.length, { r0: "" });
 }
 
 export interface PlayerWriteArgs {
@@ -2186,6 +2354,7 @@ export interface PlayerWriteArgs {
   gold: bigint;
   item: number;
   count: number;
+  number: bigint;
 }
 
 function writePlayerWriteArgs(w: BinaryWriter, m: PlayerWriteArgs): BinaryWriter {
@@ -2195,6 +2364,7 @@ function writePlayerWriteArgs(w: BinaryWriter, m: PlayerWriteArgs): BinaryWriter
   if (m.gold !== BigInt(0)) w.tag(4, 0).int64(m.gold);
   if (m.item !== 0) w.tag(5, 0).int32(m.item);
   if (m.count !== 0) w.tag(6, 0).int32(m.count);
+  if (m.number !== BigInt(0)) w.tag(7, 0).int64(m.number);
   return w;
 }
 
@@ -2220,8 +2390,11 @@ function readPlayerWriteArgs(r: BinaryReader, end: number, m: PlayerWriteArgs): 
       case 48:
         m.count = r.int32();
         break;
+      case 56:
+        m.number = BigInt(r.int64());
+        break;
       default:
-        skip(r, no, type, [1, 2, 3, 4, 5, 6]);
+        skip(r, no, type, [1, 2, 3, 4, 5, 6, 7]);
     }
   }
   return finish(r, end, m);
@@ -2232,7 +2405,7 @@ export function encodePlayerWriteArgs(m: PlayerWriteArgs): Uint8Array {
 }
 
 export function decodePlayerWriteArgs(bytes: Uint8Array): PlayerWriteArgs {
-  return readPlayerWriteArgs(openReader(bytes), bytes.length, { to: "", subject: "", text: "", gold: BigInt(0), item: 0, count: 0 });
+  return readPlayerWriteArgs(openReader(bytes), bytes.length, { to: "", subject: "", text: "", gold: BigInt(0), item: 0, count: 0, number: BigInt(0) });
 }
 
 export interface PlayerWriteReply {
@@ -2797,6 +2970,60 @@ export function decodePlayerSwitchLineReply(bytes: Uint8Array): PlayerSwitchLine
   return readPlayerSwitchLineReply(openReader(bytes), bytes.length, {});
 }
 
+export interface PlayerSwitchToOtherLineArgs {
+}
+
+function writePlayerSwitchToOtherLineArgs(w: BinaryWriter, m: PlayerSwitchToOtherLineArgs): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerSwitchToOtherLineArgs(r: BinaryReader, end: number, m: PlayerSwitchToOtherLineArgs): PlayerSwitchToOtherLineArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerSwitchToOtherLineArgs(m: PlayerSwitchToOtherLineArgs): Uint8Array {
+  return writePlayerSwitchToOtherLineArgs(openWriter(), m).finish();
+}
+
+export function decodePlayerSwitchToOtherLineArgs(bytes: Uint8Array): PlayerSwitchToOtherLineArgs {
+  return readPlayerSwitchToOtherLineArgs(openReader(bytes), bytes.length, {});
+}
+
+export interface PlayerSwitchToOtherLineReply {
+}
+
+function writePlayerSwitchToOtherLineReply(w: BinaryWriter, m: PlayerSwitchToOtherLineReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerSwitchToOtherLineReply(r: BinaryReader, end: number, m: PlayerSwitchToOtherLineReply): PlayerSwitchToOtherLineReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerSwitchToOtherLineReply(m: PlayerSwitchToOtherLineReply): Uint8Array {
+  return writePlayerSwitchToOtherLineReply(openWriter(), m).finish();
+}
+
+export function decodePlayerSwitchToOtherLineReply(bytes: Uint8Array): PlayerSwitchToOtherLineReply {
+  return readPlayerSwitchToOtherLineReply(openReader(bytes), bytes.length, {});
+}
+
 export interface PlayerWatchLineArgs {
   key: string;
 }
@@ -3253,6 +3480,19 @@ export const CreatureField = { pos: 1, hp: 2, maxHp: 4, kind: 8, look: 16, level
 export class CreatureSpace extends Space<CreatureState> {
   constructor() {
     super(2, { struct: [[1, "pos", { pack: 2, per: 32 }], [2, "hp", "int"], [3, "maxHp", "int"], [4, "kind", "uint"], [5, "look", "int"], [6, "level", "int"], [7, "name", "string"], [8, "id", "int64"], [9, "serial", "int"]] });
+  }
+}
+
+/** DamagePlace tells an attacker its own place, if BossFight.Ranking is too short for it. */
+export interface DamagePlaceEvent {
+  readonly place: number;
+  readonly damage: number;
+}
+
+/** DamagePlaceEvents receives each DamagePlace that a room emits. Pass it to Views. */
+export class DamagePlaceEvents extends TroupeEventSource<DamagePlaceEvent> {
+  constructor() {
+    super(6, { struct: [[1, "place", "int"], [2, "damage", "int"]] });
   }
 }
 

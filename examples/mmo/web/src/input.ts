@@ -12,7 +12,14 @@ const KEYS: Record<string, [number, number]> = {
 export interface Stick { id: number; x: number; y: number; dx: number; dy: number }
 export const stick: { now: Stick | undefined } = { now: undefined };
 
-const typing = () => document.activeElement instanceof HTMLInputElement || document.activeElement instanceof HTMLTextAreaElement;
+/** takesKey reports whether the element with the focus needs a key. The game gets all other keys. */
+function takesKey({ target, code }: KeyboardEvent): boolean {
+  if (target instanceof HTMLButtonElement) return code === "Space";
+  return target !== document.body;
+}
+
+/** blur gives the keyboard back to the game. */
+const blur = () => (document.activeElement as HTMLElement | null)?.blur();
 
 export function listen(world: World, canvas: HTMLCanvasElement): void {
   const down = new Set<string>();
@@ -23,12 +30,16 @@ export function listen(world: World, canvas: HTMLCanvasElement): void {
     world.inputY = Math.sign(y);
   };
   addEventListener("keydown", (e) => {
-    if (typing()) return;
+    if (e.key === "Escape") blur();
+    if (e.key === "Enter" && e.repeat) e.preventDefault(); // a held key would click again and again
+    const isShortcut = e.ctrlKey || e.metaKey || e.altKey;
+    if (takesKey(e) || isShortcut || !world.self) return;
     if (e.code in KEYS) { down.add(e.code); update(); e.preventDefault(); }
     if (e.code === "Space") { world.attacking = true; e.preventDefault(); }
-    if (e.code === "KeyQ" && !e.repeat) void world.drink();
-    if (e.code === "Enter") { document.querySelector<HTMLInputElement>("#say")?.focus(); e.preventDefault(); }
+    if (e.code === "KeyQ" && !e.repeat && !world.pending.busy) void world.perform(() => world.eat());
   });
+  // After a click with the pointer, Space must strike, and not click that button again.
+  addEventListener("click", (e) => { if (e.detail > 0 && document.activeElement instanceof HTMLButtonElement) blur(); });
   addEventListener("keyup", (e) => {
     down.delete(e.code);
     update();
@@ -37,7 +48,7 @@ export function listen(world: World, canvas: HTMLCanvasElement): void {
   addEventListener("blur", () => { down.clear(); update(); world.attacking = false; });
 
   canvas.addEventListener("pointerdown", (e) => {
-    (document.activeElement as HTMLElement | null)?.blur();
+    blur();
     if (e.pointerType === "mouse") { world.attacking = true; return; }
     if (stick.now) return;
     stick.now = { id: e.pointerId, x: e.clientX, y: e.clientY, dx: 0, dy: 0 };

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: MIT
 
 import { useEffect, useState } from "preact/hooks";
+import { ActionButton, ActionForm } from "./action";
+import { useDraft, usePoll } from "./hooks";
 import { Glyph, ItemIcon } from "./icons";
-import type { Ware } from "./game";
+import type { Standing, Ware } from "./game";
 import type { World } from "./world";
 
 type Props = { world: World };
@@ -12,9 +14,13 @@ const effect = (w: Ware) =>
 
 const Price = ({ gold }: { gold: bigint }) => <span class="gold"><Glyph name="coin" />{String(gold)}</span>;
 
+const Loading = () => <p class="dim">Loading…</p>;
+
 export function BagPanel({ world }: Props) {
+  usePoll(() => world.refreshWares());
   const bag = world.bag();
   if (bag.length === 0) return <p class="dim">Empty. Slimes leave jelly behind, wolves pelts.</p>;
+  if (world.wares.size === 0) return <Loading />;
   return (
     <ul class="wares">
       {bag.map((item) => {
@@ -24,8 +30,8 @@ export function BagPanel({ world }: Props) {
           <li key={item} data-item={item}>
             <ItemIcon name={w.icon} />
             <div><b>{w.name} <small>×{world.sheet.state.bag.get(item)}</small></b><span>{effect(w)}</span></div>
-            {w.heal > 0 && <button onClick={() => void world.attempt(() => world.player!.use(item))}>Use</button>}
-            <button class="quiet" onClick={() => void world.attempt(() => world.player!.sell(item, 1))}>Sell <Price gold={w.price / 2n} /></button>
+            {w.heal > 0 && <ActionButton action={() => world.eat(item)}>Use</ActionButton>}
+            <ActionButton class="quiet" action={() => world.sell(w)}>Sell <Price gold={w.price / 2n} /></ActionButton>
           </li>
         );
       })}
@@ -34,8 +40,8 @@ export function BagPanel({ world }: Props) {
 }
 
 export function ShopPanel({ world }: Props) {
-  const [busy, setBusy] = useState(0);
-  const buy = async (item: number) => { setBusy(item); await world.buy(item); setBusy(0); };
+  usePoll(() => world.refreshWares());
+  if (world.wares.size === 0) return <Loading />;
   return (
     <>
       <ul class="wares">
@@ -43,9 +49,7 @@ export function ShopPanel({ world }: Props) {
           <li key={w.item}>
             <ItemIcon name={w.icon} />
             <div><b>{w.name}</b><span>{effect(w)}</span></div>
-            <button data-buy={w.item} disabled={busy !== 0 || world.sheet.state.gold < w.price} onClick={() => void buy(w.item)}>
-              {busy === w.item ? "…" : <>Buy <Price gold={w.price} /></>}
-            </button>
+            <ActionButton data-buy={w.item} disabled={world.sheet.state.gold < w.price} action={() => world.buy(w)}>Buy <Price gold={w.price} /></ActionButton>
           </li>
         ))}
       </ul>
@@ -54,68 +58,102 @@ export function ShopPanel({ world }: Props) {
   );
 }
 
+function Inbox({ world }: Props) {
+  usePoll(() => world.refreshMail());
+  useEffect(() => {
+    world.newMail = 0;
+    world.changed();
+  }, [world.newMail]);
+  if (!world.letters) return <Loading />;
+  if (world.letters.length === 0) return <p class="dim">No letters.</p>;
+  return (
+    <ul class="letters">
+      {world.letters.map((l) => (
+        <li key={String(l.id)}>
+          <div><b>{l.from}</b><span>{l.text || l.subject}</span></div>
+          {l.gold > 0n && <Price gold={l.gold} />}
+          {l.count > 0 && <span>{l.count}× {world.wares.get(l.item)?.name}</span>}
+          <ActionButton action={() => world.claim(l.id)}>{l.gold > 0n || l.count > 0 ? "Take" : "Done"}</ActionButton>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
 export function MailPanel({ world }: Props) {
-  const [to, setTo] = useState(""), [text, setText] = useState(""), [gold, setGold] = useState("");
-  const send = async (e: Event) => {
-    e.preventDefault();
-    const sent = await world.attempt(async () => { await world.player!.write(to.trim(), "", text, BigInt(gold || "0"), 0, 0); return true; });
-    if (sent) { setText(""); setGold(""); world.notice("The letter is on its way."); }
+  const [to, setTo] = useDraft("letter to"), [text, setText] = useDraft("letter text"), [gold, setGold] = useDraft("letter gold");
+  const send = async () => {
+    await world.write(to.trim(), text, BigInt(gold));
+    setText("");
+    setGold("");
+    world.notice("The letter is on its way.");
   };
-  const claim = async (id: bigint) => { await world.attempt(() => world.player!.claim(id)); await world.refreshMail(); };
-  const value = (set: (v: string) => void) => (e: Event) => set((e.target as HTMLInputElement).value);
+  const isEmpty = text.trim() === "" && BigInt(gold) === 0n;
   return (
     <>
-      <ul class="letters">
-        {world.letters.length === 0 && <p class="dim">No letters.</p>}
-        {world.letters.map((l) => (
-          <li key={String(l.id)}>
-            <div><b>{l.from}</b><span>{l.text || l.subject}</span></div>
-            {l.gold > 0n && <Price gold={l.gold} />}
-            {l.count > 0 && <span>{l.count}× {world.wares.get(l.item)?.name}</span>}
-            <button onClick={() => void claim(l.id)}>{l.gold > 0n || l.count > 0 ? "Take" : "Done"}</button>
-          </li>
-        ))}
-      </ul>
-      <form class="write" onSubmit={send}>
-        <input placeholder="to" aria-label="To" value={to} maxLength={16} onInput={value(setTo)} />
-        <input placeholder="gold" aria-label="Gold" inputMode="numeric" pattern="[0-9]*" value={gold} maxLength={7} onInput={value(setGold)} />
-        <input class="text" placeholder="Text" aria-label="Text" value={text} maxLength={200} onInput={value(setText)} />
-        <button disabled={to.trim().length < 3}>Send</button>
-      </form>
+      <Inbox world={world} />
+      <ActionForm action={send}>
+        <input placeholder="to" aria-label="To" value={to} maxLength={16} onInput={(e) => setTo(e.currentTarget.value)} />
+        <GoldInput aria-label="Gold" gold={gold} setGold={setGold} />
+        <input class="text" placeholder="Text" aria-label="Text" value={text} maxLength={200} onInput={(e) => setText(e.currentTarget.value)} />
+        <ActionButton disabled={to.trim().length < 3 || isEmpty}>Send</ActionButton>
+      </ActionForm>
+    </>
+  );
+}
+
+/** GoldInput accepts only digits. It ignores any other edit, so that a pasted "1.5" does not become 15. */
+export function GoldInput({ gold, setGold, ...props }: { gold: string; setGold: (digits: string) => void; id?: string; "aria-label": string }) {
+  const edit = (input: HTMLInputElement) => {
+    if (/^\d*$/.test(input.value)) setGold(input.value);
+    else input.value = gold;
+  };
+  return <input {...props} placeholder="gold" inputMode="numeric" autoComplete="off" maxLength={9} value={gold} onInput={(e) => edit(e.currentTarget)} />;
+}
+
+function OwnGuild({ world }: Props) {
+  const [guild, setGuild] = useState<{ name: string; members: string[] }>();
+  usePoll(async () => setGuild({ name: await world.player!.guildName(), members: await world.player!.guildMembers() }));
+  if (!guild?.name) return <Loading />;
+  return (
+    <>
+      <p>You belong to <b>{guild.name}</b>.</p>
+      <ul class="names">{guild.members.map((m) => <li key={m}>{m}</li>)}</ul>
+      <ActionButton class="quiet" action={() => world.player!.leaveGuild()}>Leave</ActionButton>
     </>
   );
 }
 
 export function GuildPanel({ world }: Props) {
-  const [name, setName] = useState(""), [members, setMembers] = useState<string[]>([]);
-  const guild = world.sheet.state.guild;
-  const load = async () => setMembers((await world.attempt(() => world.player!.guildMembers())) ?? []);
-  useEffect(() => { void load(); }, [guild]);
-  if (guild) {
-    return (
-      <>
-        <p>You belong to <b>{guild}</b>.</p>
-        <ul class="names">{members.map((m) => <li key={m}>{m}</li>)}</ul>
-        <button class="quiet" onClick={() => void world.attempt(() => world.player!.leaveGuild())}>Leave</button>
-      </>
-    );
-  }
+  const [name, setName] = useDraft("guild"), { guild } = world.sheet.state;
+  if (guild) return <OwnGuild key={guild} world={world} />;
+  const isShort = name.trim().length < 3;
   return (
-    <form class="write" onSubmit={(e) => { e.preventDefault(); void world.attempt(() => world.player!.joinGuild(name.trim())); }}>
-      <input class="text" placeholder="Name of the guild" aria-label="Name of the guild" value={name} maxLength={16} onInput={(e) => setName((e.target as HTMLInputElement).value)} />
-      <button disabled={name.trim().length < 3}>Join</button>
-      <button type="button" disabled={name.trim().length < 3} onClick={() => void world.attempt(() => world.player!.foundGuild(name.trim()))}>Found</button>
-    </form>
+    <ActionForm action={() => world.player!.joinGuild(name.trim())}>
+      <input class="text" placeholder="Name of the guild" aria-label="Name of the guild" value={name} maxLength={16} onInput={(e) => setName(e.currentTarget.value)} />
+      <ActionButton disabled={isShort}>Join</ActionButton>
+      <ActionButton disabled={isShort} action={() => world.player!.foundGuild(name.trim())}>Found</ActionButton>
+    </ActionForm>
   );
 }
 
+function RankRow({ place, standing, isOwn }: { place: number | bigint; standing: Pick<Standing, "name" | "level" | "xp">; isOwn: boolean }) {
+  return <li class={isOwn ? "me" : ""}><i>{String(place)}</i><b>{standing.name}</b><span>level {standing.level}</span><em>{String(standing.xp)} XP</em></li>;
+}
+
 export function RankPanel({ world }: Props) {
+  const [top, setTop] = useState<Standing[]>(), [place, setPlace] = useState<bigint>();
+  usePoll(async () => {
+    setTop(await world.player!.ranking());
+    setPlace(await world.player!.rankPlace());
+  });
+  if (!top) return <Loading />;
+  const { id, name } = world.self!, { level, xp } = world.sheet.state;
+  const isBelow = place !== undefined && place > top.length && !top.some((s) => s.id === id);
   return (
     <ol class="rank">
-      {world.ranking.map((s) => (
-        <li key={String(s.id)} class={s.id === world.self?.id ? "me" : ""}><b>{s.name}</b><span>level {s.level}</span><em>{String(s.xp)} XP</em></li>
-      ))}
-      {world.ranking.length === 0 && <p class="dim">Nobody has done anything yet.</p>}
+      {top.map((s, i) => <RankRow key={String(s.id)} place={i + 1} standing={s} isOwn={s.id === id} />)}
+      {isBelow && <RankRow place={place} standing={{ name, level, xp }} isOwn />}
     </ol>
   );
 }

@@ -2,6 +2,7 @@
 
 // The task list for new players. The flow chart quest/first-steps sets its entries.
 
+import { ActionButton } from "./action";
 import { SMALL, TOUCH } from "./screen";
 import type { World } from "./world";
 
@@ -16,7 +17,7 @@ export function Tasks({ world }: { world: World }) {
   return (
     <section class="tasks glass" aria-label="Things to try">
       <header><b>{next ? "Things to try" : "Nothing was lost. The world is yours."}</b>
-        <button class="close" aria-label="Hide" onClick={() => void world.attempt(() => world.player!.skipTasks())}>×</button></header>
+        <ActionButton class="close" aria-label="Hide" action={() => world.player!.skipTasks()}>×</ActionButton></header>
       <ul>
         {tasks.map((t) => (
           <li key={t.deed} class={t.done ? "done" : t === next ? "next" : ""}><i>{t.done ? "✓" : ""}</i><span>{t.text}</span><kbd>{how[t.deed] ?? ""}</kbd></li>

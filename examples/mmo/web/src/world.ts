@@ -3,11 +3,14 @@
 // The page's game state: the gateway session, the player and the nearby creatures.
 // The canvas reads the state at each frame. The panels render again when it changes.
 
-import { Client, StatusError, Views, type PushEvent, type State } from "@troupe/client";
+import { Client, Views, type PushEvent, type State } from "@troupe/client";
 import {
-  CreatureSpace, DefeatedEvents, LineClient, LineDataView, PlacedEvents, PlayerClient, PlayerDataView,
-  type Letter, type Listing, type Self, type Standing, type Ware,
+  CreatureSpace, DamagePlaceEvents, DefeatedEvents, LineClient, LineDataView, PlacedEvents, PlayerClient, PlayerDataView,
+  type Letter, type Listing, type Self, type Ware,
 } from "./game";
+import { GateSocket, logIn } from "./login";
+import { describeEnding, describeError, isRefusal, type Ending } from "./messages";
+import { Pending } from "./pending";
 import { SCALE, SIZE, View, Kind, type Entity } from "./view";
 
 const enum Event { Chat = 4, Mail = 5, Notice = 7 }
@@ -26,7 +29,8 @@ export interface Rates { moves: number; pushes: number; calls: number; kilobytes
 
 const SPEED = 62; // units per second
 const MOVE_EVERY = 100; // milliseconds
-const LOGIN_TIME = 12_000; // milliseconds; the server retries a login for 8 s
+const REPEAT_TIME = 15_000, REPEAT_PAUSE = 300; // milliseconds; a failover takes less than REPEAT_TIME
+const CHAT_LINES = 80;
 const AHEAD = 40; // units that the page may be ahead of a hero that appears, without a correction
 const MOVES_PER_WALK = 5; // moves that count as the task "walk"
 export const CRYPT = -1; // the zone of the dungeon
@@ -38,7 +42,8 @@ export class World {
   player: PlayerClient | undefined;
   private commands: LineClient | undefined;
   link: Link = "offline";
-  ended = "";
+  /** Why the last session has ended, or the last login was refused. */
+  ending: Ending | undefined;
   name = "";
   /** The reply to join. The player's synchronized state is in sheet. */
   self: Self | undefined;
@@ -49,7 +54,13 @@ export class World {
   readonly line = new LineDataView();
   private readonly placements = new PlacedEvents();
   private readonly defeats = new DefeatedEvents();
-  private readonly views = new Views(this.sheet, this.near, this.line, this.placements, this.defeats);
+  private readonly damagePlaces = new DamagePlaceEvents();
+  private readonly views = new Views(this.sheet, this.near, this.line, this.placements, this.defeats, this.damagePlaces);
+  /** The player's place in the boss's damage ranking, if it is below the places that all players see. */
+  damagePlace: { place: number; damage: number } | undefined;
+  readonly pending = new Pending(() => this.changed());
+  /** The texts in the panels' fields; see useDraft. */
+  readonly drafts = new Map<string, string>();
   /** The lines of the zone, the oldest first. */
   lines: Listing[] = [];
   /** The player is a spectator. */
@@ -63,15 +74,15 @@ export class World {
   chat: ChatLine[] = [];
   notices: { text: string; at: number; id: number }[] = [];
   wares = new Map<number, Ware>();
-  letters: Letter[] = [];
+  letters: Letter[] | undefined;
   newMail = 0;
-  ranking: Standing[] = [];
   live: Live | undefined;
   rates: Rates = { moves: 0, pushes: 0, calls: 0, kilobytes: 0 };
   history: Rates[] = [];
   moved = 0; // moves sent while walking
   frames = 0; // updates of the nearby creatures received
-  private hp = 0; // as the panels last showed it
+  private shownHP = 0;
+  private unconfirmedLetter: { content: string; number: bigint } | undefined;
   private sentAt = 0;
   private sentX = -1;
   private sentY = -1;
@@ -81,12 +92,23 @@ export class World {
   private scheduled = false;
 
   constructor() {
-    let room = "";
+    let room = "", trades: bigint | undefined;
     this.sheet.subscribe(() => {
       const { at } = this.sheet.state;
       if (at.playing) this.watching = false;
-      if (at.room !== room) void this.where();
+      if (at.room !== room) {
+        this.damagePlace = undefined;
+        void this.where();
+      }
       room = at.room;
+      if (this.sheet.shown) {
+        if (trades !== undefined && this.sheet.state.trades > trades) this.notice("The trade is complete.");
+        trades = this.sheet.state.trades;
+      }
+      this.changed();
+    });
+    this.damagePlaces.subscribe((e) => {
+      this.damagePlace = e;
       this.changed();
     });
     this.line.subscribe(() => this.readLine());
@@ -100,7 +122,7 @@ export class World {
       const d = new DataView(data.buffer, data.byteOffset);
       this.view.hit(d.getUint32(0), e.handle, d.getUint32(4), performance.now());
     });
-    this.near.onChange((e) => { if (e.handle === this.me && e.state.hp !== this.hp) { this.hp = e.state.hp; this.changed(); } });
+    this.near.onChange((e) => { if (e.handle === this.me && e.state.hp !== this.shownHP) { this.shownHP = e.state.hp; this.changed(); } });
   }
 
   private place(x: number, y: number): void {
@@ -110,7 +132,8 @@ export class World {
   }
 
   private readLine(): void {
-    const { map, node } = this.line.state, zone = Number(map.zone);
+    const { map, node, boss } = this.line.state, zone = Number(map.zone);
+    if (boss.ranking.length === 0) this.damagePlace = undefined; // the boss has returned
     if (zone === 0) return; // between two lines
     if (this.zone && this.zone.zone !== zone) this.notice(`Welcome to ${map.name}`);
     this.zone = { zone, name: map.name, look: map.look, node, townX: map.town[0]!, townY: map.town[1]!, neighbours: map.neighbours.map(Number) };
@@ -122,14 +145,14 @@ export class World {
 
   /** watchLine makes the player a spectator. The server's camera is at the boss, or else in the town. */
   async watchLine(key: string): Promise<void> {
-    await this.attempt(async () => {
-      await this.player!.watchLine(key);
-      const { boss, map } = this.line.state, [x, y] = boss.name ? boss.home : map.town;
-      this.watching = true;
-      this.place(x!, y!);
-      this.changed();
-    });
+    await this.player!.watchLine(key);
+    const { boss, map } = this.line.state, [x, y] = boss.name ? boss.home : map.town;
+    this.watching = true;
+    this.place(x!, y!);
   }
+
+  /** hp is the hero's hit points, which the line owns during a stay. */
+  get hp(): number { return this.near.own?.state.hp ?? this.sheet.state.hp; }
 
   /** me is the player's handle in the zone. */
   get me(): number | undefined { return this.near.own?.handle; }
@@ -149,61 +172,55 @@ export class World {
     });
   }
 
-  /** enter logs in and joins. It throws if the first login fails. The client retries later logins. */
-  async enter(name: string): Promise<void> {
-    const secret = secretOf(name);
-    const ticket = async () => {
-      const answer = await fetch("login", {
-        method: "POST", body: JSON.stringify({ name, secret }), headers: { "Content-Type": "application/json" },
-        signal: AbortSignal.timeout(LOGIN_TIME),
-      });
-      if (!answer.ok) throw new Error((await answer.text()).trim());
-      const body = (await answer.json()) as { token: string; gate: { ws: string } };
-      return { url: body.gate.ws, token: body.token };
-    };
-    let first: { url: string; token: string } | undefined = await ticket();
-    this.name = name;
-    localStorage.setItem("name", name);
+  /** hasClient is true from enter on, unless the server refuses the first login. */
+  get hasClient(): boolean { return this.client !== undefined; }
+
+  /** enter logs in and joins. The client repeats the login until the server accepts or refuses it. */
+  enter(name: string): void {
+    if (this.hasClient) return;
+    this.name = name.trim().normalize("NFKC"); // as the server does
+    this.ending = undefined;
     this.client = new Client({
-      client: "mmo-page", backoffMin: 80, backoffMax: 1000,
-      login: () => { const t = first; first = undefined; return t ? Promise.resolve(t) : ticket(); },
+      client: "mmo-page", backoffMin: 80, backoffMax: 1000, WebSocket: GateSocket,
+      login: () => logIn(this.name),
       onPush: (p) => this.push(p),
       onState: (s) => this.state(s),
     });
     this.player = new PlayerClient(this.client);
     this.commands = new LineClient(this.client);
-    this.setWares(await this.player.wares());
-  }
-
-  private setWares(list: Ware[]): void {
-    this.wares = new Map(list.map((w) => [w.item, w]));
     this.changed();
   }
 
   private state(s: State): void {
     if (s.state === "connected" || s.state === "resumed") {
-      const again = this.link === "lost";
+      const again = this.link === "lost" && this.self !== undefined;
       this.link = "online";
       this.gate = s.gate;
       if (again) this.notice(s.state === "resumed" ? "Back: the session goes on." : "Back, with a new session.");
       if (s.state === "connected") void this.join();
     }
     if (s.state === "disconnected") this.link = "lost";
-    if (s.state === "ended") { this.link = "lost"; this.ended = s.why; }
+    if (s.state === "ended") {
+      this.link = "offline";
+      this.ending = describeEnding(s.why);
+      const hadSession = this.gate !== "";
+      if (!hadSession) this.client = undefined; // the player can choose another name
+    }
     this.changed();
   }
 
-  /** join puts the player into the world, also after watching a line. */
-  async join(): Promise<void> {
+  /** join puts the player into the world, and tries until that succeeds. */
+  private async join(): Promise<void> {
     try {
       this.self = await this.player!.join();
       this.playerNode = this.self.node;
-      void this.refreshMail();
+      localStorage.setItem("name", this.self.name);
+      this.changed();
+      await this.refreshWares();
     } catch (err) {
-      if (!this.ended) setTimeout(() => void this.join(), 300);
-      this.notice(message(err));
+      console.info(err);
+      if (!this.ending) setTimeout(() => void this.join(), REPEAT_PAUSE);
     }
-    this.changed();
   }
 
   private push(p: PushEvent): void {
@@ -215,12 +232,11 @@ export class World {
     switch (p.event) {
       case Event.Chat:
         // A channel sends its recent lines each time that the player joins it, so skip duplicates.
-        if (!this.chat.some((c) => c.at === data.at && c.from === data.from && c.text === data.text)) this.chat = [...this.chat.slice(-79), data];
+        if (!this.chat.some((c) => c.at === data.at && c.from === data.from && c.text === data.text)) this.chat = [...this.chat, data].slice(-CHAT_LINES);
         break;
       case Event.Mail:
         this.newMail++;
         this.notice(`A letter from ${data.from}`);
-        void this.refreshMail();
         break;
       case Event.Notice: this.notice(data.text); break;
     }
@@ -234,45 +250,78 @@ export class World {
     this.changed();
   }
 
-  /** attempt runs a call. If the call fails, attempt shows the error as a notice and returns undefined. */
-  async attempt<T>(what: () => Promise<T>): Promise<T | undefined> {
+  /** attempt runs a call, and shows its failure as a notice. It reports whether the call has succeeded. */
+  async attempt(call: () => Promise<unknown>): Promise<boolean> {
     try {
-      return await what();
+      await call();
+      return true;
     } catch (err) {
-      this.notice(message(err));
-      return undefined;
+      console.info(err);
+      this.notice(describeError(err));
+      return false;
     }
   }
 
-  async buy(item: number): Promise<void> {
-    const number = BigInt(Date.now()) * 1000n + BigInt(Math.floor(Math.random() * 1000));
-    for (let tries = 0; ; tries++) {
+  /** perform attempts an action of the player, unless another one is running. */
+  perform(action: () => Promise<unknown>): Promise<void> { return this.pending.run(() => this.attempt(action)); }
+
+  /** repeat makes a call again while its outcome is unknown. The server must ignore a repetition of the call. */
+  private async repeat(call: () => Promise<unknown>): Promise<void> {
+    const deadline = performance.now() + REPEAT_TIME;
+    for (;;) {
       try {
-        await this.player!.buy(item, 1, number);
-        break;
+        await call();
+        return;
       } catch (err) {
-        // The server ignores a duplicate purchase number, so a retry is safe if the outcome is unknown.
-        if ((err instanceof StatusError && err.user !== 0) || tries > 20) { this.notice(message(err)); return; }
-        await new Promise((done) => setTimeout(done, 300));
+        if (isRefusal(err) || this.ending || performance.now() > deadline) throw err;
       }
+      await new Promise((done) => setTimeout(done, REPEAT_PAUSE));
     }
-    this.notice(`Bought: ${this.wares.get(item)?.name ?? item}`);
+  }
+
+  /** buy pays the price that the player has seen. The server refuses it if the price has changed. */
+  async buy({ item, name, price }: Ware): Promise<void> {
+    const number = requestNumber();
+    await this.repeat(() => this.player!.buy(item, 1, number, price));
+    this.notice(`Bought: ${name}`);
+  }
+
+  async sell({ item, price }: Ware): Promise<void> {
+    const number = requestNumber();
+    await this.repeat(() => this.player!.sell(item, 1, number, price));
+  }
+
+  /** write sends a letter. After a failure, the same letter keeps its number, so the player can safely send it again. */
+  async write(to: string, text: string, gold: bigint): Promise<void> {
+    const content = JSON.stringify([to, text, String(gold)]);
+    if (this.unconfirmedLetter?.content !== content) this.unconfirmedLetter = { content, number: requestNumber() };
+    const { number } = this.unconfirmedLetter;
+    await this.repeat(() => this.player!.write(to, "", text, gold, 0, 0, number));
+    this.unconfirmedLetter = undefined;
+  }
+
+  async claim(letter: bigint): Promise<void> {
+    await this.player!.claim(letter);
+    this.letters = this.letters?.filter((l) => l.id !== letter);
+  }
+
+  /** eat uses an item that heals, by default the first one in the bag. */
+  async eat(item = this.bag().find((item) => this.wares.get(item)?.heal)): Promise<void> {
+    if (item === undefined) this.notice("Nothing to eat or drink: visit the shop");
+    else if (this.hp >= this.sheet.state.maxHp) this.notice("You are at full health.");
+    else await this.player!.use(item);
   }
 
   /** refreshWares loads the prices, which can change during a session. */
   async refreshWares(): Promise<void> {
-    const list = await this.attempt(() => this.player!.wares());
-    if (list) this.setWares(list);
+    const wares = await this.player!.wares();
+    this.wares = new Map(wares.map((w) => [w.item, w]));
+    this.changed();
   }
 
   async refreshMail(): Promise<void> {
-    const letters = await this.attempt(() => this.player!.inbox());
-    if (letters) { this.letters = letters; this.changed(); }
-  }
-
-  async refreshRanking(): Promise<void> {
-    const list = await this.attempt(() => this.player!.ranking());
-    if (list) { this.ranking = list; this.changed(); }
+    this.letters = await this.player!.inbox();
+    this.changed();
   }
 
   private async where(): Promise<void> {
@@ -323,7 +372,7 @@ export class World {
 
   async kill(node: string): Promise<void> {
     const answer = await fetch(`api/kill?node=${encodeURIComponent(node)}`, { method: "POST" });
-    this.notice(answer.ok ? `${node} was killed. It comes back in a moment.` : (await answer.text()).trim());
+    this.notice(answer.ok ? `${node} was killed. It comes back in a moment.` : `${node} cannot be killed until all nodes are running.`);
   }
 
   /** step moves the player. seconds is the time since the last frame. */
@@ -344,7 +393,7 @@ export class World {
       this.sentAt = now;
       this.sentX = this.x;
       this.sentY = this.y;
-      if (this.walking > 0 && ++this.moved === MOVES_PER_WALK) void this.attempt(() => this.player!.walked());
+      if (this.walking > 0 && ++this.moved === MOVES_PER_WALK) this.player!.walked().catch(console.info);
       try {
         this.commands!.sendMove(Math.floor(this.x * SCALE), Math.floor(this.y * SCALE));
       } catch { /* the send queue is full; the next move replaces this one */ }
@@ -374,29 +423,9 @@ export class World {
 
   /** bag lists the items in the bag, in a fixed order. */
   bag(): number[] { return [...this.sheet.state.bag.keys()].sort((a, b) => a - b); }
-
-  async drink(): Promise<void> {
-    const item = this.bag().find((item) => (this.wares.get(item)?.heal ?? 0) > 0);
-    if (item === undefined) return this.notice("Nothing to eat or drink: visit the shop");
-    await this.attempt(() => this.player!.use(item));
-  }
 }
 
-export function message(err: unknown): string {
-  if (err instanceof StatusError) return err.text || `status ${err.code}`;
-  if (err instanceof DOMException && err.name === "TimeoutError") return "No answer. Try again.";
-  return err instanceof Error ? err.message : String(err);
-}
-
-/** secretOf returns the login secret for a name. The first call creates it and stores it in the browser. */
-function secretOf(name: string): string {
-  const key = "secret:" + name.toLowerCase();
-  let secret = localStorage.getItem(key);
-  if (!secret) {
-    secret = crypto.randomUUID();
-    localStorage.setItem(key, secret);
-  }
-  return secret;
-}
+/** requestNumber returns a number by which the server recognizes a repeated request. */
+function requestNumber(): bigint { return crypto.getRandomValues(new BigInt64Array(1))[0]!; }
 
 export const world = new World();
