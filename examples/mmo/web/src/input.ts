@@ -36,7 +36,7 @@ export function listen(world: World, canvas: HTMLCanvasElement): void {
     if (takesKey(e) || isShortcut || !world.self) return;
     if (e.code in KEYS) { down.add(e.code); update(); e.preventDefault(); }
     if (e.code === "Space") { world.attacking = true; e.preventDefault(); }
-    if (e.code === "KeyQ" && !e.repeat && !world.pending.busy) void world.perform(() => world.eat());
+    if (e.code === "KeyQ" && !e.repeat) world.snack();
   });
   // After a click with the pointer, Space must strike, and not click that button again.
   addEventListener("click", (e) => { if (e.detail > 0 && document.activeElement instanceof HTMLButtonElement) blur(); });

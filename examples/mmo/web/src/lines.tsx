@@ -17,7 +17,7 @@ function Lines({ world }: { world: World }) {
         const isHere = line.key === at.room && at.playing, isFull = line.players >= line.maxPlayers;
         return (
           <li key={line.key}>
-            <div><b>{zone?.name}, line {i + 1}</b><span>{line.players} of {line.maxPlayers} players</span></div>
+            <div><b>Line {i + 1}</b><span>{line.players} of {line.maxPlayers} players</span></div>
             <ActionButton class="quiet" data-watch={i + 1} action={() => world.watchLine(line.key)}>Watch</ActionButton>
             <ActionButton data-switch={i + 1} disabled={isHere || isFull} action={() => player.switchLine(line.key)}>
               {isHere ? "Here" : isFull ? "Full" : "Join"}
@@ -27,7 +27,7 @@ function Lines({ world }: { world: World }) {
       })}
       {offersNew && (
         <li>
-          <div><b>{zone?.name}, line {lines.length + 1}</b><span>opens when you join it</span></div>
+          <div><b>Line {lines.length + 1}</b><span>opens when you join it</span></div>
           <ActionButton data-switch={lines.length + 1} action={() => player.switchToOtherLine()}>Join</ActionButton>
         </li>
       )}

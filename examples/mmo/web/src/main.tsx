@@ -2,7 +2,6 @@
 
 import { render } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { ActionButton } from "./action";
 import { ClusterPanel } from "./cluster";
 import { Chat } from "./chat";
 import { Ended, Login } from "./entry";
@@ -44,12 +43,14 @@ function trouble({ link, sheet }: World): string {
   return sheet.state.at.paused ? "This line is paused. You can leave it under World." : "";
 }
 
-/** Controls are the buttons of a touch screen. */
+/** Controls are the buttons of a touch screen. They act at pointerdown, because a second finger does not click. */
 function Controls({ world }: Props) {
   const attack = (on: boolean) => () => { world.attacking = on; };
   return (
     <div class="actions">
-      <ActionButton class="eat" aria-label="Eat or drink" action={() => world.eat()}><Glyph name="heal" /></ActionButton>
+      <button class="eat" aria-label="Eat or drink" onPointerDown={() => world.snack()} onClick={(e) => { if (e.detail === 0) world.snack(); }}>
+        <Glyph name="heal" />
+      </button>
       <button class="strike" aria-label="Strike" onClick={() => world.strike(performance.now())}
         onPointerDown={attack(true)} onPointerUp={attack(false)} onPointerLeave={attack(false)}>
         <Glyph name="sword" />

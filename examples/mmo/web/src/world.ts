@@ -305,11 +305,17 @@ export class World {
     this.letters = this.letters?.filter((l) => l.id !== letter);
   }
 
-  /** eat uses an item that heals, by default the first one in the bag. */
-  async eat(item = this.bag().find((item) => this.wares.get(item)?.heal)): Promise<void> {
-    if (item === undefined) this.notice("Nothing to eat or drink: visit the shop");
-    else if (this.hp >= this.sheet.state.maxHp) this.notice("You are at full health.");
+  async eat(item: number): Promise<void> {
+    if (this.hp >= this.sheet.state.maxHp) this.notice("You are at full health.");
     else await this.player!.use(item);
+  }
+
+  /** snack eats the first item in the bag that heals, unless an action is pending. */
+  snack(): void {
+    if (this.pending.busy) return;
+    const item = this.bag().find((item) => this.wares.get(item)?.heal);
+    if (item === undefined) this.notice("Nothing to eat or drink: visit the shop");
+    else void this.perform(() => this.eat(item));
   }
 
   /** refreshWares loads the prices, which can change during a session. */
