@@ -12,6 +12,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/orm"
+	"golang.org/x/text/unicode/norm"
 )
 
 // NamesData is the names of one shard.
@@ -89,20 +90,14 @@ func (n *Names) Find(_ context.Context, name string) (int64, error) {
 	return owner.ID, nil
 }
 
-// fold returns the key of a name, which ignores case.
-func fold(name string) string { return strings.ToLower(name) }
+// fold returns the key of a name, which ignores case and the encoding of accents.
+func fold(name string) string { return strings.ToLower(norm.NFKC.String(name)) }
 
-// cleanName checks a name.
+// cleanName checks a name, and returns its normal form.
 func cleanName(name string) (string, error) {
-	name = strings.TrimSpace(name)
-	if len(name) < 3 || len(name) > 16 {
+	name = norm.NFKC.String(strings.TrimSpace(name))
+	if !isValidName(name) {
 		return "", ErrName
-	}
-	for _, r := range name {
-		letter := r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '-'
-		if !letter {
-			return "", ErrName
-		}
 	}
 	return name, nil
 }
