@@ -65,10 +65,20 @@ type profiled struct {
 	// estimate its time.
 	unmeasured bool
 	busy       time.Duration // node time since which every scan has found it running; 0 if the last one did not
+
+	// turns is the number of messages that the actor has handled in the time counted.
+	turns, turnsFrom int64 // turnsFrom is the count of watch at the last update
+	counted          time.Duration
+}
+
+// rate returns the messages per second. It is too low at first, so that a single message counts little.
+func (m *profiled) rate() float64 {
+	return float64(m.turns) / max(m.counted, 5*lookoutPause).Seconds()
 }
 
 const (
 	lookoutKeeps  = 100                   // the number of actors that are measured
+	lookoutByRate = 20                    // of them, those that are kept for their messages per second
 	lookoutPause  = 40 * time.Millisecond // mean time between scans
 	lookoutShare  = 500                   // scans take at most 1/500 of the time
 	lookoutBefore = 5 * time.Second       // a newly found actor counts as idle for this long before
@@ -100,6 +110,8 @@ type Busy struct {
 	Ref Ref `json:"ref"`
 	// Share is the fraction of the time in which the actor was running, from 0 to 1.
 	Share float64 `json:"share"`
+	// Rate is the messages per second that the actor has handled since the profiler found it.
+	Rate float64 `json:"rate"`
 	// For is how long the actor has been running in every sample. It is large for an actor with
 	// long turns, with a mailbox that is never empty, or with a blocked handler.
 	For    time.Duration `json:"for"` // in nanoseconds
@@ -184,6 +196,11 @@ func (l *Lookout) count() {
 			m.since += window / 2
 			m.ran /= 2
 		}
+		turns := m.watch.turns.Load()
+		m.turns, m.turnsFrom, m.counted = m.turns+turns-m.turnsFrom, turns, m.counted+passed
+		if m.counted > lookoutForget {
+			m.turns, m.counted = m.turns/2, m.counted/2
+		}
 	}
 }
 
@@ -191,6 +208,7 @@ func (l *Lookout) count() {
 // previous scan.
 func (l *Lookout) walk(passed time.Duration) {
 	l.found.Walks++
+	l.trim()
 	known := len(l.profiled)
 	for _, k := range l.kinds {
 		running := int64(0)
@@ -207,12 +225,19 @@ func (l *Lookout) walk(passed time.Duration) {
 		l.found.Kinds[k.kind] += running
 	}
 	l.watch(l.profiled[known:])
-	if len(l.profiled) > lookoutKeeps {
-		l.order()
-		l.unwatch(l.profiled[lookoutKeeps:])
-		clear(l.profiled[lookoutKeeps:])
-		l.profiled = l.profiled[:lookoutKeeps]
+}
+
+// trim ends the measurement of all but lookoutKeeps actors. Running time includes waiting, as for a save, so a
+// crowd of waiting actors must not displace those with the most messages.
+func (l *Lookout) trim() {
+	if len(l.profiled) <= lookoutKeeps {
+		return
 	}
+	l.order()
+	slices.SortStableFunc(l.profiled[lookoutKeeps-lookoutByRate:], func(a, b profiled) int { return cmp.Compare(b.rate(), a.rate()) })
+	l.unwatch(l.profiled[lookoutKeeps:])
+	clear(l.profiled[lookoutKeeps:])
+	l.profiled = l.profiled[:lookoutKeeps]
 }
 
 // isRunning reports whether an actor of this node has a consumer. Any goroutine may call it.
@@ -240,7 +265,7 @@ func (l *Lookout) Busiest(n int) []Busy {
 		if len(busy) >= n || m.ran == 0 {
 			break
 		}
-		b := Busy{Ref: m.cell.ref(), Share: min(1, m.ran.Seconds()/(l.looked-m.since).Seconds()), Queued: m.cell.depth()}
+		b := Busy{Ref: m.cell.ref(), Share: min(1, m.ran.Seconds()/(l.looked-m.since).Seconds()), Rate: m.rate(), Queued: m.cell.depth()}
 		if m.busy != 0 {
 			b.For = l.now() - m.busy
 		}
@@ -254,7 +279,8 @@ func (l *Lookout) Busiest(n int) []Busy {
 // it.
 type stopwatch struct {
 	sum   atomic.Int64
-	users int // Lookouts that use it; guarded by sampler.mu
+	turns atomic.Int64 // of the runs that have ended
+	users int          // Lookouts that use it; guarded by sampler.mu
 }
 
 func (w *stopwatch) read(now int64) int64 {
@@ -295,7 +321,7 @@ func (l *Lookout) watch(some []profiled) {
 		}
 		all[m.cell] = m.watch
 		m.watch.users++
-		m.from = m.watch.read(int64(l.until))
+		m.from, m.turnsFrom = m.watch.read(int64(l.until)), m.watch.turns.Load()
 		m.unmeasured = m.watch.sum.Load() >= 0
 	}
 	s.watch(all)

@@ -296,6 +296,7 @@ func (r *runSample) end(k *kind, turns int) {
 	now := k.node.sampler.now()
 	if r.watch != nil {
 		r.watch.end(r.mark, int64(now))
+		r.watch.turns.Add(int64(turns))
 	}
 	if r.start != 0 && turns > 0 {
 		k.node.metrics.Observe(SampleTurnSeconds, k.name, (now-r.start).Seconds()/float64(turns))
