@@ -63,21 +63,25 @@ func logged(log *slog.Logger) func(context.Context, Entry) error {
 		case e.Done:
 			text, about = "admin: action completed", append(about, "outcome", e.Outcome, "took", e.Took)
 		}
-		line := slog.NewRecord(e.At, lowestLevel(ctx, h), text, 0)
+		line := slog.NewRecord(e.At, auditLevel(ctx, h), text, 0)
 		line.Add(about...)
 		return h.Handle(ctx, line)
 	}
 }
 
-// lowestLevel returns the lowest level from Info that h writes, since some handlers filter in
-// Handle as well.
-func lowestLevel(ctx context.Context, h slog.Handler) slog.Level {
-	for _, level := range []slog.Level{slog.LevelInfo, slog.LevelWarn} {
+// auditLevel is Info, unless h may drop such a record in Handle, as slog.MultiHandler does. It is then the lowest
+// level that h writes.
+func auditLevel(ctx context.Context, h slog.Handler) slog.Level {
+	switch h.(type) {
+	case *slog.TextHandler, *slog.JSONHandler:
+		return slog.LevelInfo
+	}
+	for _, level := range []slog.Level{slog.LevelInfo, slog.LevelWarn, slog.LevelError} {
 		if h.Enabled(ctx, level) {
 			return level
 		}
 	}
-	return slog.LevelError
+	return slog.LevelInfo
 }
 
 // Check returns the name of the user of r, and an ErrLogin or ErrDenied if the user lacks the
