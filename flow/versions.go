@@ -38,7 +38,7 @@ func (c *Charts) Join(node *troupe.Node) (*rollout.Set, error) {
 	}
 	c.mu.Unlock()
 	set, err := rollout.Join(node, "charts", rollout.Prepare(c.prepare), rollout.Switch(c.change), rollout.Blame(c.blame),
-		rollout.Group(fmt.Sprintf("charts %x", c.number)))
+		rollout.Withdrawn(c.withdraw), rollout.Group(fmt.Sprintf("charts %x", c.number)))
 	if err != nil {
 		return nil, err
 	}
@@ -212,6 +212,13 @@ func (c *Charts) change(_ context.Context, v *rollout.Version) error {
 			"version", next.version, "charts", missing)
 	}
 	return nil
+}
+
+// withdraw is the rollout.Withdrawn hook. The edits of a canary end with it, as those of any other version do.
+func (c *Charts) withdraw(v *rollout.Version) {
+	c.saving.Lock()
+	defer c.saving.Unlock()
+	c.consume(textsOf(v.Files))
 }
 
 // blame is the rollout.Blame hook. It attributes a panic to v if v added or changed the chart.

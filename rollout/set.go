@@ -87,12 +87,13 @@ func (p *plan) own() (*Version, deployment) {
 }
 
 type hooks struct {
-	prepare func(context.Context, map[string][]byte) (any, error)
-	check   func(context.Context, *Version) error
-	change  func(context.Context, *Version) error
-	blame   func(troupe.Fault, *Version) bool
-	group   string
-	whole   bool
+	prepare   func(context.Context, map[string][]byte) (any, error)
+	check     func(context.Context, *Version) error
+	change    func(context.Context, *Version) error
+	withdrawn func(*Version)
+	blame     func(troupe.Fault, *Version) bool
+	group     string
+	whole     bool
 }
 
 // Hook is an option of [Join] that defines how a node handles versions.
@@ -112,6 +113,9 @@ func Prepare(fn func(ctx context.Context, files map[string][]byte) (any, error))
 func Switch(fn func(ctx context.Context, v *Version) error) Hook {
 	return func(h *hooks) { h.change = fn }
 }
+
+// Withdrawn sets the function that is called on each node when a canary ends without becoming the active version.
+func Withdrawn(fn func(v *Version)) Hook { return func(h *hooks) { h.withdrawn = fn } }
 
 // Blame sets the function that decides whether version v has caused a fault. It is called for each
 // new warning and error of the node (see troupe.Inspector.Faults). The node checks for new faults
@@ -376,6 +380,7 @@ func (s *Set) reportLocked() report {
 // adopt switches the node to the versions of o. If Switch fails, it tries the next older version.
 // It returns an error only if files could not be obtained, and the caller should then retry.
 func (s *Set) adopt(ctx context.Context, o order) error {
+	canary := s.plan.Load().order.Next.ID
 	s.failed = false
 	for _, v := range o.Killed {
 		s.refused[v] = "this node crashed within 1 minute of switching to the version"
@@ -413,8 +418,25 @@ func (s *Set) adopt(ctx context.Context, o order) error {
 		}
 		s.refused[as] = err.Error()
 	}
+	isWithdrawn := canary != "" && canary != o.Next.ID && canary != o.Base.ID
+	if isWithdrawn && s.hooks.withdrawn != nil {
+		s.reportWithdrawn(ctx, canary)
+	}
 	s.dropUnused()
 	return nil
+}
+
+// reportWithdrawn calls the hook of Withdrawn. The caller holds busy.
+func (s *Set) reportWithdrawn(ctx context.Context, id string) {
+	v, err := s.obtainLocked(ctx, id)
+	if err != nil {
+		s.node.Logger().Warn("rollout: failed to load a withdrawn canary", "set", s.name, "version", id, "err", err)
+		return
+	}
+	_ = s.guard("Withdrawn", func() error { // guard logs a panic
+		s.hooks.withdrawn(v)
+		return nil
+	})
 }
 
 // planFor resolves an order. If this node refuses the active version, the plan uses the newest

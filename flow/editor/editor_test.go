@@ -179,6 +179,43 @@ func TestSaveAndApply(t *testing.T) {
 	require.Equal(t, http.StatusBadRequest, code)
 }
 
+func TestCanaryForTesters(t *testing.T) {
+	p := open(t, admin.Config{Dev: true})
+	text := func() any {
+		_, list := p.ask("charts", "")
+		return list["charts"].(map[string]any)["quest"].(map[string]any)["text"]
+	}
+	before := text()
+	base, err := json.Marshal(before)
+	require.NoError(t, err)
+	code, answer := p.ask("save", `{"chart": "quest", "text": `+draft("1d", "2d")+`, "base": `+string(base)+`}`)
+	require.Equal(t, http.StatusOK, code, answer)
+	_, now := p.ask("applied", "")
+	apply := func(audience string) (int, map[string]any) {
+		return p.ask("apply", `{"files": "`+now["files"].(string)+`", `+audience+`}`)
+	}
+	for audience, cause := range map[string]string{
+		`"to": "share", "share": 0`:          "would reach no actor",
+		`"to": "share", "share": 1.5`:        "150%",
+		`"to": "share", "only": ["heros/1"]`: "no registered kind",
+		`"to": "first", "only": ["hero/1"]`:  "no testers",
+	} {
+		code, answer = apply(audience)
+		require.Equal(t, http.StatusBadRequest, code, audience)
+		require.Contains(t, answer["error"], cause)
+	}
+	code, answer = apply(`"to": "share", "share": 0, "only": ["hero/1"]`)
+	require.Equal(t, http.StatusOK, code, answer)
+	require.Contains(t, text(), "2d", "the canary can still be expanded")
+
+	code, answer = p.ask("apply", `{"undo": true}`)
+	require.Equal(t, http.StatusOK, code, answer)
+	require.Equal(t, before, text())
+	code, answer = p.ask("restore", `{"version": "`+now["files"].(string)+`"}`)
+	require.Equal(t, http.StatusOK, code, answer)
+	require.Contains(t, text(), "2d")
+}
+
 // TestApplyWhileCanaryEnds: the previous version reaches all nodes while the node prepares the next one.
 func TestApplyWhileCanaryEnds(t *testing.T) {
 	var p *page

@@ -149,7 +149,7 @@ func (e *editor) serveApply(w http.ResponseWriter, r *http.Request) {
 	if !q.Undo && err == nil {
 		act.Do, act.Detail = "apply charts", q.Files+" to "+q.To
 		var more []rollout.Option
-		more, err = reach(q.To, q.Share, q.Only)
+		more, err = e.reach(q.To, q.Share, q.Only)
 		options = append(options, more...)
 	}
 	if err == nil {
@@ -183,28 +183,36 @@ func (e *editor) applyEdited(ctx context.Context, set *rollout.Set, reviewed, wh
 	return set.Apply(ctx, files, why, append(options, based)...)
 }
 
-// reach says who gets a version.
-func reach(to string, share float64, only []string) ([]rollout.Option, error) {
-	switch to {
-	case "all":
-		return []rollout.Option{rollout.AtOnce()}, nil
-	case "first":
-		return nil, nil
-	case "share":
-	default:
+// reach returns the options that select who gets a version. share is a fraction, and only has the testers.
+func (e *editor) reach(to string, share float64, only []string) ([]rollout.Option, error) {
+	hasAudience := share != 0 || len(only) > 0
+	switch {
+	case to != "all" && to != "first" && to != "share":
 		return nil, fmt.Errorf("%w: to: want all, first or share", troupe.ErrBadArguments)
+	case to != "share" && hasAudience:
+		return nil, fmt.Errorf("%w: a rollout by nodes has no share and no testers", troupe.ErrBadArguments)
+	case to == "all":
+		return []rollout.Option{rollout.AtOnce()}, nil
+	case to == "first":
+		return nil, nil
+	case !hasAudience:
+		return nil, fmt.Errorf("%w: the canary would reach no actor: give a share above 0%%, or testers", troupe.ErrBadArguments)
+	case share < 0 || share > 1:
+		return nil, fmt.Errorf("%w: the share is %.4g%%, want 0%% to 100%%", troupe.ErrBadArguments, 100*share)
 	}
-	options := []rollout.Option{rollout.Share(share)}
-	refs := make([]troupe.Ref, 0, len(only))
+	var options []rollout.Option
+	if share > 0 {
+		options = append(options, rollout.Share(share))
+	}
 	for _, text := range only {
 		ref, err := admin.ParseRef(text)
 		if err != nil {
 			return nil, err
 		}
-		refs = append(refs, ref)
-	}
-	if len(refs) > 0 {
-		options = append(options, rollout.Only(refs...))
+		if !slices.ContainsFunc(e.desk.Node().Kinds(), func(k troupe.KindInfo) bool { return k.Name == ref.Kind }) {
+			return nil, fmt.Errorf("%w: the tester %.80q names no registered kind of actor", troupe.ErrBadArguments, text)
+		}
+		options = append(options, rollout.Only(ref))
 	}
 	return options, nil
 }
