@@ -18,6 +18,7 @@ type rowPage struct {
 	Offset  int        `json:"offset"`
 	Limit   int        `json:"limit"`
 	Total   int        `json:"total"` // of the rows that match
+	Files   []string   `json:"files"` // the names for GET download
 }
 
 // browse returns the rows that contain all words of search, from the match at offset on. Case and

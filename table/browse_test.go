@@ -37,6 +37,16 @@ func TestActiveRows(t *testing.T) {
 		}
 		require.NoError(t, apply(t, c.set(0), map[string][]byte{"Items.csv": file}, rollout.AtOnce()))
 
+		download := func(user, name string) *httptest.ResponseRecorder {
+			r, w := httptest.NewRequest(http.MethodGet, "/tables/download?name="+name, nil), httptest.NewRecorder()
+			r.Header.Set("Authorization", "Bearer "+user+"-0123456789")
+			admin.Of(c.Node(1)).ServeHTTP(w, r)
+			return w
+		}
+		require.Equal(t, file, download("designer", "Items.csv").Body.Bytes())
+		require.Equal(t, http.StatusForbidden, download("viewer", "Items.csv").Code)
+		require.Equal(t, http.StatusBadRequest, download("designer", "Nothing.csv").Code)
+
 		get("viewer", "table=Items", http.StatusForbidden)
 		for _, query := range []string{"", "table=Nothing", "table=Items&offset=-1", "table=Items&offset=x"} {
 			get("designer", query, http.StatusBadRequest)

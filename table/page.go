@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"mime"
 	"net/http"
 	"slices"
 	"strconv"
@@ -54,7 +55,7 @@ type status struct {
 }
 
 // Handler returns the admin page and the API of the troupe tables commands. Pass it to
-// admin.Desk.Mount under the set's name. Viewing rows and checking files require the permission Read.
+// admin.Desk.Mount under the set's name. Viewing rows, and downloading and checking files, require the permission Read.
 // Applying and undoing require Operate. The audit log records checks and changes.
 func (s *Set[T]) Handler() http.Handler {
 	p := &page[T]{set: s}
@@ -63,6 +64,7 @@ func (s *Set[T]) Handler() http.Handler {
 	mux.Handle("GET /", http.FileServerFS(files))
 	mux.Handle("GET /status.json", p.endpoint(p.status))
 	mux.Handle("GET /rows.json", p.endpoint(p.rows))
+	mux.HandleFunc("GET /download", p.download)
 	mux.Handle("POST /check", p.action(admin.Act{Right: admin.Read, Do: "check tables"}, checkCost, p.check))
 	mux.Handle("POST /apply", p.action(admin.Act{Right: admin.Operate, Do: "apply tables"}, applyCost, p.apply))
 	return mux
@@ -70,13 +72,21 @@ func (s *Set[T]) Handler() http.Handler {
 
 type page[T any] struct{ set *Set[T] }
 
+func (p *page[T]) desk() (*admin.Desk, error) {
+	if p.set.rollout == nil || admin.Of(p.set.node) == nil {
+		return nil, fmt.Errorf("%w: the tables must join a node that has an admin server", admin.ErrDenied)
+	}
+	return admin.Of(p.set.node), nil
+}
+
 func (p *page[T]) endpoint(serve func(*admin.Desk, *http.Request) (any, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		if p.set.rollout == nil || admin.Of(p.set.node) == nil {
-			admin.WriteError(w, fmt.Errorf("%w: the tables must join a node that has an admin server", admin.ErrDenied))
+		desk, err := p.desk()
+		if err != nil {
+			admin.WriteError(w, err)
 			return
 		}
-		response, err := serve(admin.Of(p.set.node), r)
+		response, err := serve(desk, r)
 		if err != nil {
 			admin.WriteError(w, err)
 			return
@@ -113,7 +123,46 @@ func (p *page[T]) rows(desk *admin.Desk, r *http.Request) (any, error) {
 	if err != nil || offset < 0 {
 		return nil, fmt.Errorf("%w: offset must be a number of rows, 0 or more", troupe.ErrBadArguments)
 	}
-	return browse(r.Context(), t, t.in(v.value()), query.Get("search"), offset)
+	result, err := browse(r.Context(), t, t.in(v.value()), query.Get("search"), offset)
+	if err != nil {
+		return nil, err
+	}
+	result.Files = v.filesOf(t)
+	return result, nil
+}
+
+// filesOf returns the sorted names of a table's files.
+func (v *version[T]) filesOf(t *tableType) []string {
+	names := []string{}
+	for name, data := range v.files {
+		if owner, _ := v.schema.tableOf(name, data); owner == t {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// download serves the file ?name= of the node's active version as it is stored, so that an upload of it changes no row.
+func (p *page[T]) download(w http.ResponseWriter, r *http.Request) {
+	desk, err := p.desk()
+	if err == nil {
+		_, err = desk.Check(r, admin.Act{Right: admin.Read, Do: "read tables"})
+	}
+	if err != nil {
+		admin.WriteError(w, err)
+		return
+	}
+	name := r.URL.Query().Get("name")
+	data, ok := p.set.versionFor(nil).files[name]
+	if !ok {
+		admin.WriteError(w, fmt.Errorf("%w: the active version has no file %.60q", troupe.ErrBadArguments, name))
+		return
+	}
+	w.Header().Set("Content-Type", "application/octet-stream")
+	w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": name}))
+	w.Header().Set("Cache-Control", "no-store")
+	_, _ = w.Write(data) // fails only if the client has gone
 }
 
 // action returns a handler for a request that needs a permission. It checks the permission before it
