@@ -28,7 +28,9 @@ type Overview struct {
 	Trouble string `json:"trouble,omitempty"`
 	// Servers are the servers that store the messages.
 	Servers []Server `json:"servers"`
-	// Dead is the number of dead letters.
+	// Partial reports that Waiting is only a lower bound, because a reader is missing or has not caught up.
+	Partial bool `json:"partial,omitempty"`
+	// Dead is the number of dead letters. It is unknown unless Ready is set.
 	Dead uint64 `json:"dead"`
 	// Partitions is the number of partitions.
 	Partitions int `json:"partitions"`
@@ -37,7 +39,24 @@ type Overview struct {
 // nodeStatus is a node's response to the query "queue".
 type nodeStatus struct {
 	Status
-	Readers int `json:"readers"`
+	Readers int  `json:"readers"`
+	Partial bool `json:"partial,omitempty"`
+}
+
+// isCatchingUp reports whether a reader of this node may not know all of its pending messages.
+func (q *Queue) isCatchingUp() bool {
+	for _, r := range q.readings() {
+		d := r.current()
+		if !d.isUpToDate() {
+			return true
+		}
+		select {
+		case <-d.indexed:
+		default:
+			return true
+		}
+	}
+	return false
 }
 
 // maxShown bounds the lists of the page.
@@ -53,7 +72,8 @@ const maxShown = 100
 func Handler(q *Queue) http.Handler {
 	if d := admin.Of(q.node); d != nil {
 		d.Answer("queue", func(ctx context.Context, _ admin.Question) (any, error) {
-			return nodeStatus{q.Status(ctx), len(q.readings())}, nil
+			isPartial := q.isCatchingUp()
+			return nodeStatus{q.Status(ctx), len(q.readings()), isPartial}, nil
 		})
 	}
 	mux := http.NewServeMux()
@@ -94,6 +114,7 @@ func (q *Queue) localOverview(ctx context.Context) Overview {
 	if err != nil {
 		o.Trouble = err.Error()
 	}
+	o.Partial = q.isCatchingUp()
 	o.Status, o.Partitions = q.Status(ctx), q.view.known().count()
 	return o
 }
@@ -107,7 +128,7 @@ func (q *Queue) overview(ctx context.Context) Overview {
 	}
 	d := admin.Of(q.node)
 	if d == nil {
-		o.Trouble = cmp.Or(o.Trouble, errNoAdmin.Error())
+		o.Trouble, o.Partial = cmp.Or(o.Trouble, errNoAdmin.Error()), true
 		return o
 	}
 	o.Status = Status{}
@@ -117,8 +138,10 @@ func (q *Queue) overview(ctx context.Context) Overview {
 		if a.Read(&there) == nil && there.Reader != "" {
 			o.add(there.Status)
 			missing -= there.Readers
+			o.Partial = o.Partial || there.Partial
 		}
 	}
+	o.Partial = o.Partial || missing > 0
 	if o.Trouble == "" && missing > 0 {
 		o.Trouble = fmt.Sprintf("no node reports a running reader for %d of the streams; nodes that did not respond: %q", missing, admin.Silent(answers))
 		if err != nil {

@@ -95,7 +95,7 @@ type Trouble struct {
 	Place
 	Since  time.Time
 	Reason string // of the last failure, empty if it is only slow
-	Tries  int
+	Tries  int    // failed attempts of this worker, including those that did not reach the actor
 }
 
 // Postman is a delivery worker. Create it with New. Any goroutine may call its methods.
@@ -272,7 +272,7 @@ func (p *Postman) Troubles() []Trouble {
 	var all []Trouble
 	for _, l := range p.receivers {
 		if l.aside {
-			all = append(all, Trouble{Place{l.to, l.next}, l.since, l.reason, l.tries})
+			all = append(all, Trouble{Place{l.to, l.next}, l.since, l.reason, l.tries + l.away})
 		}
 	}
 	return all
