@@ -5,6 +5,7 @@
 package account
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -51,6 +52,8 @@ type operationResult struct {
 	// Text is an export. It is a text because JavaScript would round large numbers.
 	Text  string `json:"text,omitempty"`
 	Token string `json:"token,omitempty"`
+	// Unchanged says why the action had no effect.
+	Unchanged string `json:"unchanged,omitempty"`
 }
 
 // operationRights are the permissions of users without the support role. A reset or a repair can give an
@@ -81,9 +84,28 @@ func (a *Accounts) runOperation(r *http.Request, o *operation) (result operation
 	err = a.server.Admin().Do(r, act, func(ctx context.Context) (string, error) {
 		ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 		defer cancel()
-		return a.operate(ctx, o, &result)
+		result.Unchanged = a.whyUnchanged(ctx, o)
+		outcome, err := a.operate(ctx, o, &result)
+		return cmp.Or(outcome, result.Unchanged), err
 	})
 	return result, err
+}
+
+// whyUnchanged returns why an operation will have no effect, or "".
+func (a *Accounts) whyUnchanged(ctx context.Context, o *operation) string {
+	account, err := a.Get(ctx, o.ID)
+	switch {
+	case err != nil: // the operation reports it
+	case o.Do == "unban" && account.Ban == nil:
+		return "the account is not banned"
+	case o.Do == "signout" && len(account.Devices) == 0:
+		return "no device is signed in"
+	case o.Do == "delete" && !account.EraseAt.IsZero():
+		return "the deletion is already requested"
+	case o.Do == "undelete" && account.EraseAt.IsZero():
+		return "no deletion is requested"
+	}
+	return ""
 }
 
 func (a *Accounts) operate(ctx context.Context, o *operation, result *operationResult) (outcome string, err error) {

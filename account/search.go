@@ -15,6 +15,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/internal/pasted"
 	"github.com/troupe-go/troupe/internal/typed"
 )
 
@@ -44,7 +45,7 @@ func (list *matches) add(m match, err error) error {
 
 // findExact returns the accounts with a name, an address, a player, an ID or a provider's user.
 func (a *Accounts) findExact(ctx context.Context, text string) (found matches, err error) {
-	text = typed.Trim(text)
+	text = pasted.WithoutLabel(typed.Trim(text))
 	addPlayer := func(player troupe.Ref) error {
 		account, err := a.ByPlayer(ctx, player)
 		return found.add(match{Account: account, player: player}, err)

@@ -207,13 +207,38 @@ func (j *Jobs) serveControl(desk *admin.Desk, r *http.Request) (any, error) {
 	if actions := []string{doPause, doResume, doRetry, doCancel}; !slices.Contains(actions, body.Do) {
 		return nil, invalid("unknown action %.20q; the actions are %q", body.Do, actions)
 	}
-	var out response
+	var result controlResult
 	act := admin.Act{Right: admin.Operate, Do: body.Do + " job", Detail: cut(body.Name, 80), Why: body.Why}
-	err := desk.Do(r, act, func(context.Context) (_ string, err error) { // history names the job, and not this action
-		out, err = ask(r.Context(), j.node, request{Do: body.Do, Name: body.Name})
-		return string(out.Status.State), err
+	err := desk.Do(r, act, func(context.Context) (string, error) { // history names the job, and not this action
+		before, err := ask(r.Context(), j.node, request{Do: doGet, Name: body.Name})
+		if err == nil && hasNoEffect(body.Do, before.Status) { // otherwise the action reports the error
+			result.Unchanged = "the job is already " + string(before.Status.State)
+		}
+		after, err := ask(r.Context(), j.node, request{Do: body.Do, Name: body.Name})
+		result.Status = after.Status
+		return cmp.Or(result.Unchanged, string(after.Status.State)), err
 	})
-	return out.Status, err
+	return result, err
+}
+
+// controlResult is the response to POST control. Unchanged says why the action had no effect.
+type controlResult struct {
+	Status
+	Unchanged string `json:"unchanged,omitempty"`
+}
+
+func hasNoEffect(action string, job Status) bool {
+	isUnderWay := job.State == Running || job.State == Queued
+	switch action {
+	case doPause:
+		return job.State == Paused
+	case doResume:
+		return isUnderWay
+	case doRetry:
+		return isUnderWay && job.Failed == 0
+	default:
+		return job.State == Canceled
+	}
 }
 
 // parse checks a form.

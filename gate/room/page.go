@@ -82,7 +82,7 @@ func (p *adminPage) show(r *http.Request) (any, error) {
 	if err != nil || !d.exists() {
 		return nil, err
 	}
-	return describeRoom(ref, &d), nil
+	return p.describe(ref, &d), nil
 }
 
 // mayBeRoom reports whether a kind embeds Room, or is unknown to this node.
@@ -127,14 +127,23 @@ func (p *adminPage) abort(r *http.Request) (any, error) {
 		return nil, err
 	}
 	act := admin.Act{Right: admin.Change, Support: true, Do: "call", Ref: ref, Method: "AbortRoom", Why: body.Why}
-	return struct{}{}, p.desk.Do(r, act, func(ctx context.Context) (string, error) {
+	var result struct {
+		Unchanged string `json:"unchanged,omitempty"`
+	}
+	err = p.desk.Do(r, act, func(ctx context.Context) (string, error) {
 		if !p.mayBeRoom(ref) {
 			return "", fmt.Errorf("%w: %q is not a kind of room", troupe.ErrBadArguments, ref.Kind)
 		}
 		ctx, cancel := context.WithTimeout(ctx, pageTimeout)
 		defer cancel()
-		return "", p.desk.Node().Call(ctx, p.service.addressOf(ref), act.Method, nil)
+		var d record
+		_, unreadable := p.service.db.Read(ctx, ref, &d) // such a room may need the abort
+		if unreadable == nil && d.exists() && d.ended() && !d.isPaused() {
+			result.Unchanged = "the room has already ended"
+		}
+		return result.Unchanged, p.desk.Node().Call(ctx, p.service.addressOf(ref), act.Method, nil)
 	})
+	return result, err
 }
 
 // remove has the same permission and audit entry as a call of the player's Leave. It fails if the player has changed rooms.

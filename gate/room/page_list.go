@@ -5,6 +5,7 @@
 package room
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -29,14 +30,16 @@ const (
 
 // shownRoom is a room on the admin page.
 type shownRoom struct {
-	Ref    string      `json:"ref"`
-	Mode   string      `json:"mode"`
-	Label  string      `json:"label"`
-	State  string      `json:"state"` // one of shownStates
-	Opened time.Time   `json:"opened"`
-	Cause  string      `json:"cause,omitempty"` // of a pause
-	Seats  []shownSeat `json:"seats"`
-	House  shownSums   `json:"house"`
+	Ref     string      `json:"ref"`
+	Mode    string      `json:"mode"`
+	Label   string      `json:"label"`
+	State   string      `json:"state"`          // one of shownStates
+	Node    string      `json:"node,omitempty"` // empty unless the room is in memory
+	Players int         `json:"players"`        // that have not left
+	Opened  time.Time   `json:"opened"`
+	Cause   string      `json:"cause,omitempty"` // of a pause
+	Seats   []shownSeat `json:"seats"`
+	House   shownSums   `json:"house"`
 }
 
 type shownSeat struct {
@@ -66,10 +69,11 @@ func shownState(d *record) string {
 	}
 }
 
-func describeRoom(ref troupe.Ref, d *record) shownRoom {
+func (p *adminPage) describe(ref troupe.Ref, d *record) shownRoom {
 	room := shownRoom{
 		Ref: admin.FormatRef(ref), Mode: d.Mode, Label: d.Label, State: shownState(d), Opened: d.Opened, Seats: []shownSeat{}, House: shownSums(d.House),
 	}
+	room.Node, _ = p.desk.Node().Inspect().Where(ref)
 	if d.isPaused() {
 		room.Cause = d.PauseCause
 	}
@@ -81,8 +85,12 @@ func describeRoom(ref troupe.Ref, d *record) shownRoom {
 		if m.Left {
 			seat.Status, seat.Unpaid = Gone, !m.Done
 		}
-		if !m.Player.IsZero() {
-			room.Seats = append(room.Seats, seat)
+		if m.Player.IsZero() {
+			continue
+		}
+		room.Seats = append(room.Seats, seat)
+		if seat.Status != Gone {
+			room.Players++
 		}
 	}
 	return room
@@ -93,6 +101,30 @@ type pageQuery struct {
 	Text  string // a player's reference, or a part of a room's reference, of its mode, of its label or of a player's name
 	State string
 	After string // pageResult.Next of the previous page
+	// Ranked asks for the leading rooms instead of the next page: first those in Busy, in that order, and then the fullest.
+	Ranked bool
+	Busy   []string
+}
+
+// rank sorts rooms for Ranked, and keeps the leading ones.
+func (q pageQuery) rank(rooms []shownRoom) []shownRoom {
+	position := func(room shownRoom) int {
+		if i := slices.Index(q.Busy, room.Ref); i >= 0 {
+			return i
+		}
+		return len(q.Busy)
+	}
+	slices.SortStableFunc(rooms, func(a, b shownRoom) int {
+		return cmp.Or(cmp.Compare(position(a), position(b)), cmp.Compare(b.Players, a.Players))
+	})
+	seats := 0
+	for i, room := range rooms {
+		if i == pageRooms || seats >= pageSeats {
+			return rooms[:i]
+		}
+		seats += len(room.Seats)
+	}
+	return rooms
 }
 
 func (q pageQuery) matches(room shownRoom) bool {
@@ -106,7 +138,7 @@ func (q pageQuery) matches(room shownRoom) bool {
 
 func searchForm(text string) string { return strings.ToLower(typed.Narrow(text)) }
 
-// pageResult has rooms in the order of their keys.
+// pageResult has rooms in the order of their keys, unless the query is Ranked.
 type pageResult struct {
 	Rooms []shownRoom `json:"rooms"`
 	// Next is empty on the last page. After scanTime, an earlier page can have few or no rooms.
@@ -122,14 +154,14 @@ func (p *adminPage) list(r *http.Request) (any, error) {
 		return nil, err
 	}
 	var q pageQuery
-	err = admin.ReadJSON(r, 4<<10, &q)
+	err = admin.ReadJSON(r, 32<<10, &q)
 	if err != nil {
 		return nil, err
 	}
 	if q.State != "" && !slices.Contains(shownStates, q.State) {
 		return nil, fmt.Errorf("%w: the state is %q, want one of %q", troupe.ErrBadArguments, q.State, shownStates)
 	}
-	q.Text = searchForm(typed.Trim(q.Text))
+	q.Text, q.Busy = searchForm(typed.Trim(q.Text)), q.Busy[:min(len(q.Busy), pageRooms)]
 	return p.scan(r, q)
 }
 
@@ -148,16 +180,20 @@ func (p *adminPage) scan(r *http.Request, q pageQuery) (pageResult, error) {
 			result.Omitted = err.Error()
 		}
 		for _, found := range page.Items {
-			room := describeRoom(found.Ref, &found.Data)
+			room := p.describe(found.Ref, &found.Data)
 			isRoom := found.Ref.Kind != partyKind && found.Data.exists()
 			if isRoom && q.matches(room) && p.mayRead(r, found.Ref) {
-				if len(result.Rooms) == pageRooms || seats >= pageSeats {
+				isFull := len(result.Rooms) == pageRooms || seats >= pageSeats
+				if isFull && !q.Ranked {
 					return result, nil
 				}
 				result.Rooms = append(result.Rooms, room)
 				seats += len(room.Seats)
 			}
 			result.Next = found.Key
+		}
+		if q.Ranked {
+			result.Rooms = q.rank(result.Rooms)
 		}
 		if page.Next == nil {
 			result.Next = ""

@@ -87,6 +87,9 @@ func TestPageListsRestingRooms(t *testing.T) {
 		_, err := w.connect(200).CreateParty(t.Context())
 		require.NoError(t, err)
 		require.Equal(t, want, w.roomsOnPage("", "running"))
+		ranked := w.askPage(readToken, "list", `{"ranked": true, "busy": ["table/hidden", "table/t52", "table/t07"]}`, http.StatusOK)
+		require.Regexp(t, `^{"rooms":\[{"ref":"table/t52",[^]]*"node":"n0","players":2,.*?"ref":"table/t07".*?"ref":"table/t00"`, ranked)
+		require.Equal(t, 50, strings.Count(ranked, `"ref":`))
 		time.Sleep(90 * time.Second)
 
 		require.Equal(t, want, w.roomsOnPage("", ""))
@@ -120,6 +123,7 @@ func TestPageAbortsWithPermission(t *testing.T) {
 		w.askPage(supportToken, "abort", abort, http.StatusOK)
 		require.Equal(t, []string{"table/first"}, w.roomsOnPage("", "aborted"))
 		require.Regexp(t, `"user":"support".*AbortRoom.*ticket 7`, audit.String())
+		require.Contains(t, w.askPage(supportToken, "abort", abort, http.StatusOK), "unchanged")
 		w.within(5*time.Second, "the seat is free", func() bool { return !ann.me().At.Playing })
 	})
 }
