@@ -130,7 +130,30 @@ func (c *console) edit(r *http.Request) (any, error) {
 	if !c.node.Inspect().Editable(ref.Kind, e.Field) { // a secret field, or a misspelt one
 		act.Detail = notRecorded // the error names the field, without the keys of a secret map
 	}
-	return struct{}{}, c.do(r, act, func(ctx context.Context) (string, error) { return "", c.askActivated(ctx, ref, askEdit, e, new(any)) })
+	var result actionResult
+	if typedLike(e.Old, e.New) {
+		result.Unchanged = "the field already has this value"
+	}
+	return result, c.do(r, act, func(ctx context.Context) (string, error) {
+		return result.Unchanged, c.askActivated(ctx, ref, askEdit, e, new(any))
+	})
+}
+
+// typedLike reports whether a typed text is written like a JSON value.
+func typedLike(value json.RawMessage, text string) bool {
+	var s *string
+	if json.Unmarshal(value, &s) == nil && s != nil {
+		return *s == text
+	}
+	return string(value) == typed.Trim(text)
+}
+
+// actionResult is the response to api/act and api/edit.
+type actionResult struct {
+	// Unchanged says why the action had no effect.
+	Unchanged string `json:"unchanged,omitempty"`
+	// Moved has the actors that a move has given to another node.
+	Moved []string `json:"moved,omitempty"`
 }
 
 // act does what is not a handler's: "restart" saves a virtual actor and lets it leave memory,
@@ -147,12 +170,16 @@ func (c *console) act(r *http.Request) (any, error) {
 	}
 	node := typed.Trim(body.Node)
 	act := admin.Act{Right: admin.Operate, Do: body.Do, Detail: node, Why: body.Why}
+	var result actionResult
 	var do func(ctx context.Context) error
 	switch body.Do {
 	case "restart":
 		do = func(ctx context.Context) error { return c.desk.Ask(ctx, act.Ref, askLeave, nil, new(any)) }
 	case "move":
-		do = func(ctx context.Context) error { return c.desk.Ask(ctx, act.Ref, askMove, node, new(any)) }
+		do = func(ctx context.Context) (err error) {
+			result, err = c.move(ctx, r, act, node)
+			return err
+		}
 	case "block":
 		if c.cfg.Block == nil {
 			return nil, fmt.Errorf("%w: blocking is not configured: set console.Config.Block", troupe.ErrBadArguments)
@@ -181,26 +208,20 @@ func (c *console) act(r *http.Request) (any, error) {
 	if body.Do == "block" {
 		act.Support = c.isPlayer(act.Ref)
 	}
-	var answer struct {
-		Unchanged string `json:"unchanged,omitempty"`
-	}
 	err = c.do(r, act, func(ctx context.Context) (string, error) {
-		answer.Unchanged = c.whyUnchanged(ctx, act, node)
-		return answer.Unchanged, do(ctx)
+		result.Unchanged = c.whyUnchanged(ctx, act, node)
+		err := do(ctx)
+		return cmp.Or(result.Unchanged, strings.Join(result.Moved, ", ")), err
 	})
-	return answer, err
+	return result, err
 }
 
-// whyUnchanged returns why an action will have no effect, or "".
+// whyUnchanged returns why a block or a drain will have no effect, or "".
 func (c *console) whyUnchanged(ctx context.Context, act admin.Act, node string) string {
 	switch act.Do {
 	case "block":
 		if c.cfg.blockIsBan && c.cfg.directory.IsBlocked(ctx, act.Ref) {
 			return "the player is already blocked"
-		}
-	case "move":
-		if at, ok := c.node.Inspect().Where(act.Ref); ok && at == node {
-			return "the actor is already on " + node
 		}
 	case "drain":
 		if slices.ContainsFunc(c.node.Members(), func(m troupe.Member) bool { return m.Name == node && m.Draining }) {

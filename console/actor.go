@@ -47,6 +47,9 @@ type Actor struct {
 	Account bool `json:"account,omitempty"`
 	// Library has the documents and fields that belong to the library and cannot be edited, such as "Doc.At".
 	Library []string `json:"library,omitempty"`
+	// Workers has the result of Config.Workers, or WorkersError has its error.
+	Workers      []Worker `json:"workers,omitempty"`
+	WorkersError string   `json:"workersError,omitempty"`
 }
 
 // Fault is a warning or an error in the log of a node. Times counts identical log lines.
@@ -84,6 +87,7 @@ func (c *console) actor(r *http.Request) (any, error) {
 		return a, err
 	}
 	a.Library = libraryFields(kind.Type)
+	c.addWorkers(r, &a, ref)
 	room := briefRoom
 	if r.URL.Query().Get("whole") == "1" {
 		room = wholeRoom

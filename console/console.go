@@ -45,6 +45,9 @@ type Config struct {
 	// Names returns the display names of actors, which the pages show next to their references. It omits
 	// actors without a name. It gets up to 100 actors of any kind, and only for users with admin.Read.
 	Names func(ctx context.Context, actors []troupe.Ref) (map[troupe.Ref]string, error)
+	// Workers returns the actors that do the work of an actor, such as the lines of a zone, and nothing for other
+	// actors. The actor's page lists them, and a move of the actor moves them too.
+	Workers func(ctx context.Context, actor troupe.Ref) ([]troupe.Ref, error)
 	// PlayerKind is the kind of the players. Only they are offered a ban, and a search for a number finds
 	// them. It defaults to "player" if that kind exists. Otherwise all virtual actors count as players.
 	PlayerKind string
@@ -100,6 +103,7 @@ const (
 	askUnsaved = "console.unsaved"
 	askWhole   = "console.whole"
 	askAudit   = "console.audit"
+	askEvents  = "console.events"
 )
 
 // Handler returns the console page and its JSON API. Call it on every node, before Node.Start,
@@ -109,12 +113,13 @@ func Handler(desk *admin.Desk, cfg Config) http.Handler {
 	if cfg.Drain == nil {
 		cfg.Drain = func() error { return signalSelf() }
 	}
-	c := &console{desk: desk, node: desk.Node(), cfg: cfg, watcher: newWatcher(desk.Node(), cfg), letters: newLetters(desk.Node())}
+	c := &console{desk: desk, node: desk.Node(), cfg: cfg, watcher: newWatcher(desk, cfg), letters: newLetters(desk.Node())}
 	c.audit = audit.NewLog(c.node)
 	go c.audit.Run(c.node.Inspect().Context())
 	troupe.Provide[audit.Recorder](c.node, c.audit)
 	troupe.Provide[typed.Spellings](c.node, spellings)
 	desk.Answer(askAudit, c.answerAudit)
+	desk.Answer(askEvents, c.watcher.events.answer)
 	desk.Answer(askPicture, func(_ context.Context, q admin.Question) (any, error) {
 		var history bool
 		err := q.Read(&history)
@@ -218,7 +223,7 @@ func (c *console) cluster(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := Cluster{Name: c.cfg.Name, At: time.Now(), Silent: silences(answers), Nodes: []Node{}, Events: c.watcher.recent(), Block: c.cfg.Block != nil}
+	out := Cluster{Name: c.cfg.Name, At: time.Now(), Silent: silences(answers), Nodes: []Node{}, Block: c.cfg.Block != nil}
 	for _, a := range answers {
 		var n Node
 		if a.Err != nil {
@@ -236,6 +241,7 @@ func (c *console) cluster(r *http.Request) (any, error) {
 			out.Silent[i].Voter = out.Silent[i].Voter || m.Voter && m.Name == out.Silent[i].Node
 		}
 	}
+	out.Events = c.watcher.events.ofCluster(r.Context(), out.Nodes)
 	out.Quorum = quorumOf(c.node.Quorum())
 	out.Builds = compare(out.Nodes)
 	out.Findings = Findings(&out)

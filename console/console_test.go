@@ -3,6 +3,7 @@
 package console_test
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -22,6 +23,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/console"
+	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -73,8 +75,14 @@ func allow(r *http.Request, act admin.Act) (string, error) {
 
 // inCluster runs a test with three nodes that have a console.
 func inCluster(t *testing.T, test func(t *testing.T, c *troupetest.Cluster, ask asker)) {
+	inClusterOn(t, false, test)
+}
+
+// inClusterOn is inCluster with troupetest.Config.Disk.
+func inClusterOn(t *testing.T, disk bool, test func(t *testing.T, c *troupetest.Cluster, ask asker)) {
 	synctest.Test(t, func(t *testing.T) {
 		c := troupetest.Start(t, troupetest.Config{
+			Disk: disk,
 			Kinds: func(int) []troupe.Kind {
 				return []troupe.Kind{troupe.Virtual[player]("player"), troupe.Virtual[player]("guest", troupe.PlaceBy(troupe.PlaceLocal))}
 			},
@@ -192,6 +200,36 @@ func TestStuckActor(t *testing.T) {
 		require.Contains(t, stack.Stack, "(*player).Hang")
 		require.Equal(t, http.StatusForbidden, ask.send("change", "GET", "/api/stack/player/7", "", nil))
 		time.Sleep(time.Minute)
+	})
+}
+
+// TestBusiestActor: many actors that wait in their handlers neither hide nor outrank the actor with the most messages.
+func TestBusiestActor(t *testing.T) {
+	testlevel.Landing(t, "a simulation")
+	inCluster(t, func(t *testing.T, c *troupetest.Cluster, ask asker) {
+		ctx, cancel := context.WithCancel(bg)
+		var callers sync.WaitGroup
+		defer callers.Wait()
+		defer cancel()
+		repeat := func(id int64, turn, pause time.Duration) {
+			callers.Go(func() {
+				for ctx.Err() == nil && c.Node(0).Call(ctx, troupe.ID("guest", id), "Hang", nil, turn) == nil {
+					time.Sleep(pause)
+				}
+			})
+		}
+		for id := range int64(120) {
+			repeat(id, 200*time.Millisecond, 800*time.Millisecond)
+		}
+		time.Sleep(time.Second)
+		repeat(1000, 200*time.Microsecond, 4800*time.Microsecond)
+		for range 12 {
+			ask.cluster()
+			time.Sleep(time.Second)
+		}
+		first := slices.MaxFunc(ask.cluster().Nodes[0].Busy, func(a, b console.Busy) int { return cmp.Compare(a.Load, b.Load) })
+		require.Equal(t, "guest/1000", first.Actor)
+		require.InDelta(t, 200, first.Rate, 20)
 	})
 }
 
@@ -376,6 +414,8 @@ func TestRoutes(t *testing.T) {
 		var found []struct{ Ref string }
 		ask.get("/api/find?q=Player/42", &found)
 		require.Equal(t, "player/42", found[0].Ref)
+		ask.get("/api/find?q=Player+ID:+7375", &found)
+		require.Equal(t, "player/7375", found[0].Ref)
 		var methods []console.Method
 		ask.get("/api/methods/player", &methods)
 		require.Equal(t, "Fail", methods[0].Name)

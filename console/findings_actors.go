@@ -95,6 +95,12 @@ func ofGame(c *Cluster, s sum) sum {
 	return s
 }
 
+// ongoing removes the kinds whose count no longer grows. It is for a finding about a condition, which ends with a recovery.
+func ongoing(s sum) sum {
+	maps.DeleteFunc(s.of, func(kind string, _ int64) bool { return !s.lately[kind] })
+	return s
+}
+
 // past is how much less a count weighs that does not grow any more: what is wrong now goes
 // first.
 const past = 45
@@ -125,23 +131,23 @@ func panics(c *Cluster) []Finding {
 }
 
 func drops(c *Cluster) []Finding {
-	found := byKind(sums(c, "drop_full", "drop_oldest"), func(kind string, n int64) Finding {
+	found := byKind(ongoing(sums(c, "drop_full", "drop_oldest")), func(kind string, n int64) Finding {
 		return Finding{
 			Rule: "full", Weight: 68,
 			What: Text{fmt.Sprintf("Mailboxes of %s are full.", kind), fmt.Sprintf("%s 的邮箱已满。", kind)},
 			Why: Text{
-				fmt.Sprintf("Messages rejected or dropped in 5 minutes: %d. They arrive faster than the actors handle them.", n),
-				fmt.Sprintf("5 分钟内拒绝或丢弃了 %d 条消息：到达速度超过处理速度。", n),
+				fmt.Sprintf("Messages rejected or dropped in 5 minutes: %d. They arrive faster than the actors handle them. Find the slow handler under Busiest actors, or split the work among more actors.", n),
+				fmt.Sprintf("5 分钟内拒绝或丢弃了 %d 条消息：到达速度超过处理速度。请在“最忙的 actor”中查找慢处理函数，或拆分到更多 actor。", n),
 			},
 		}
 	})
-	found = append(found, byKind(ofGame(c, sums(c, "drop_expired")), func(kind string, n int64) Finding {
+	found = append(found, byKind(ongoing(ofGame(c, sums(c, "drop_expired"))), func(kind string, n int64) Finding {
 		return Finding{
 			Rule: "expired", Weight: 62,
 			What: Text{fmt.Sprintf("Calls to %s time out.", kind), fmt.Sprintf("对 %s 的调用超时。", kind)},
 			Why: Text{
-				fmt.Sprintf("Messages that expired in the mailbox in 5 minutes: %d.", n),
-				fmt.Sprintf("5 分钟内有 %d 条消息轮到处理时已过期。", n),
+				fmt.Sprintf("Messages that expired in the mailbox in 5 minutes: %d. The Calls screen names the actors and handlers. Find the slow handler under Busiest actors, and check the database and the nodes' CPU usage.", n),
+				fmt.Sprintf("5 分钟内有 %d 条消息轮到处理时已过期。“调用”中列出了相关的 actor 和处理函数。请在“最忙的 actor”中查找慢处理函数，并检查数据库和节点的处理器负载。", n),
 			},
 		}
 	})...)
@@ -158,7 +164,7 @@ func drops(c *Cluster) []Finding {
 }
 
 func activations(c *Cluster) []Finding {
-	return byKind(sums(c, "activation_errors"), func(kind string, n int64) Finding {
+	return byKind(ongoing(sums(c, "activation_errors")), func(kind string, n int64) Finding {
 		return Finding{
 			Rule: "activation", Weight: 72,
 			What: Text{fmt.Sprintf("%s cannot be activated.", kind), fmt.Sprintf("%s 无法激活。", kind)},

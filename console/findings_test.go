@@ -4,6 +4,7 @@ package console
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -61,7 +62,9 @@ func TestHealthyHasNoFindings(t *testing.T) {
 // TestRules breaks one thing at a time: it is the headline, and nothing else is said.
 func TestRules(t *testing.T) {
 	count := func(name string, n int64) func(*Cluster) {
-		return func(c *Cluster) { c.Nodes[1].Kinds[1].Counts = map[string]int64{name: n} }
+		return func(c *Cluster) {
+			c.Nodes[1].Kinds[1].Counts, c.Nodes[1].Kinds[1].Lately = map[string]int64{name: n}, []string{name}
+		}
 	}
 	voters := func(more ...troupe.VoterStatus) func(*Cluster) {
 		q := troupe.Quorum{Voters: []troupe.VoterStatus{{Name: "n1", State: troupe.VoterVoting, Counts: true}, {Name: "n2", State: troupe.VoterVoting, Counts: true}}}
@@ -281,6 +284,26 @@ func TestPast(t *testing.T) {
 	require.Equal(t, "panics", Findings(c)[0].Rule)
 }
 
+func TestConditionEndsWithRecovery(t *testing.T) {
+	c := healthy()
+	c.Nodes[0].Kinds[1].Counts = map[string]int64{"drop_expired": 4, "drop_full": 4, "activation_errors": 4}
+	require.Empty(t, Findings(c))
+}
+
+func TestMergeObservations(t *testing.T) {
+	at := func(seconds int, session uint64, c change) observation {
+		return observation{At: evening.Add(time.Duration(seconds) * time.Second), Session: session, Change: c}
+	}
+	graceful := at(9, 1, ended)
+	graceful.Graceful = true
+	a := []observation{at(1, 1, elected), at(3, 2, elected), at(5, 1, elected), at(8, 1, ended)}
+	b := []observation{at(2, 1, elected), at(4, 2, elected), graceful}
+	want := slices.Clone(a)
+	want[3].Graceful = true
+	require.Equal(t, want, mergeObservations(a, b))
+	require.Equal(t, want, mergeObservations(b, want))
+}
+
 func TestSpan(t *testing.T) {
 	for d, want := range map[time.Duration][2]string{
 		-time.Second: {"0 s", "0 秒"}, 3 * time.Millisecond: {"3 ms", "3 毫秒"}, 400 * time.Millisecond: {"400 ms", "400 毫秒"},
@@ -293,7 +316,7 @@ func TestSpan(t *testing.T) {
 
 func TestTimeoutsOfInternalKindsAreNoFindings(t *testing.T) {
 	c := healthy()
-	c.Nodes[0].Kinds = append(c.Nodes[0].Kinds, Kind{Name: "mq", Counts: map[string]int64{"drop_expired": 3}})
+	c.Nodes[0].Kinds = append(c.Nodes[0].Kinds, Kind{Name: "mq", Counts: map[string]int64{"drop_expired": 3}, Lately: []string{"drop_expired"}})
 	require.Len(t, Findings(c), 1)
 	c.Nodes[0].Kinds[2].Internal = true
 	require.Empty(t, Findings(c))

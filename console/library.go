@@ -12,6 +12,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/docfield"
+	"github.com/troupe-go/troupe/internal/ormtag"
 	"github.com/troupe-go/troupe/internal/typed"
 )
 
@@ -41,7 +42,7 @@ func libraryFields(actor reflect.Type) (paths []string) {
 	return paths
 }
 
-// checkGameField refuses a field of Inspector.Edit that is in the library's state. Edit reports all other mistakes.
+// checkGameField refuses a field of Inspector.Edit that is in the library's state, or is not stored. Edit reports all other mistakes.
 func checkGameField(actor reflect.Type, field string) error {
 	names, _ := typed.SplitPath(field)
 	for _, doc := range docfield.Of(actor) {
@@ -51,6 +52,9 @@ func checkGameField(actor reflect.Type, field string) error {
 		}
 		if entersLibraryState(doc.Data, inside) {
 			return fmt.Errorf("%w: %s belongs to troupe, and an edit could lose a stake or a seat; call a handler instead, such as AbortRoom", troupe.ErrBadArguments, field)
+		}
+		if doc.Persistent && entersUnstoredField(doc.Data, inside) {
+			return fmt.Errorf("%w: %s is not stored, so an edit would be lost; edit the field from which the game derives it", troupe.ErrBadArguments, field)
 		}
 	}
 	return nil
@@ -70,4 +74,27 @@ func entersLibraryState(t reflect.Type, names []string) bool {
 		owner = t.FieldByIndex(embedding).Type
 	}
 	return isLibraryState(owner) || entersLibraryState(f.Type, names[1:])
+}
+
+// entersUnstoredField reports whether names lead from t through a field with the tag orm:"-".
+func entersUnstoredField(t reflect.Type, names []string) bool {
+	if len(names) == 0 {
+		return false
+	}
+	switch t.Kind() {
+	case reflect.Pointer:
+		return entersUnstoredField(t.Elem(), names)
+	case reflect.Slice, reflect.Array, reflect.Map:
+		return entersUnstoredField(t.Elem(), names[1:])
+	case reflect.Struct:
+		f, ok := t.FieldByName(names[0])
+		for depth := range f.Index { // a promoted field has the tags of the structs around it too
+			outer := t.FieldByIndex(f.Index[:depth+1])
+			if tag, _ := ormtag.Parse(outer.Name, outer.Tag.Get("orm")); tag.Skip { // orm.Open has refused invalid tags
+				return true
+			}
+		}
+		return ok && entersUnstoredField(f.Type, names[1:])
+	}
+	return false
 }

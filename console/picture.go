@@ -18,7 +18,8 @@ type Cluster struct {
 	Silent   []Silence `json:"silent"`
 	Nodes    []Node    `json:"nodes"`
 	Findings []Finding `json:"findings"`
-	Events   []Event   `json:"events"`
+	// Events has the last 100 events, newest first. They are the same on every node.
+	Events []Event `json:"events"`
 	// Quorum has the voters as the node that serves the page sees them. It is nil on a standalone node.
 	Quorum *Quorum `json:"quorum,omitempty"`
 	// Builds compares the versions of the program, if more than one is running.
@@ -76,6 +77,8 @@ type Node struct {
 	Way time.Duration `json:"way"` // in nanoseconds
 	// History has one point per 15 s for the last hour, oldest first.
 	History []Point `json:"history"`
+	// EventsDigest changes with the events that the node knows.
+	EventsDigest string `json:"eventsDigest,omitempty"`
 }
 
 // QueueProblem is mq.Problem: the effect of a fault, its cause and its remedy.
@@ -112,6 +115,9 @@ type Kind struct {
 type Busy struct {
 	troupe.Busy
 	Actor string `json:"ref"` // player/42
+	// Load ranks the actors. It is Share plus 2 ms for each message, because Share alone would put a player that
+	// waits for its saves above a zone that handles hundreds of messages.
+	Load float64 `json:"load"`
 	// Wait is the current mailbox latency, measured with an empty message, or 0 if not measured.
 	Wait time.Duration `json:"wait"` // in nanoseconds
 	// Stuck reports that the actor has been handling one message for more than 2 s and does not
@@ -142,6 +148,8 @@ type Point struct {
 	Heap uint64  `json:"heap"`
 	// Players is 0 if Config.Players is not set.
 	Players int `json:"players"`
+	// Nodes is the size of the cluster. A sum over fewer nodes is incomplete.
+	Nodes int `json:"nodes"`
 }
 
 // Event is a change of the cluster's membership or leader.

@@ -16,6 +16,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/internal/pasted"
 	"github.com/troupe-go/troupe/internal/typed"
 )
 
@@ -69,7 +70,7 @@ func (c *console) find(r *http.Request) (any, error) {
 			return nil, err
 		}
 	}
-	matches, text := []match{}, typed.Trim(body.Text)
+	matches, text := []match{}, pasted.WithoutLabel(typed.Trim(body.Text))
 	add := func(ref troupe.Ref, name string, exact bool) {
 		m := match{admin.FormatRef(ref), name, !exact}
 		if i := slices.IndexFunc(matches, func(other match) bool { return other.Ref == m.Ref }); i >= 0 {

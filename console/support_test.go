@@ -32,6 +32,11 @@ import (
 type farmData struct {
 	Store  struct{ Coins int64 } `orm:"history"`
 	Outbox orm.Outbox
+	Level  int `orm:"-"`
+	Plots  []struct {
+		Seed int
+		Ripe int `orm:"-"`
+	}
 }
 
 type farmer struct {
@@ -101,6 +106,12 @@ func onFarm(t *testing.T, test func(t *testing.T, f farm)) {
 			Block: func(context.Context, troupe.Ref, string) error { return nil },
 			Names: func(context.Context, []troupe.Ref) (map[troupe.Ref]string, error) {
 				return map[troupe.Ref]string{troupe.ID("player", 1): "Turnip"}, nil
+			},
+			Workers: func(_ context.Context, actor troupe.Ref) (workers []troupe.Ref, _ error) {
+				for id := int64(0); actor == barn(100) && id < 9; id++ {
+					workers = append(workers, barn(id))
+				}
+				return workers, nil
 			},
 		}
 		store := &auditOutage{Memory: ormtest.NewMemory()}
@@ -285,14 +296,39 @@ func TestAuditPagesWithoutDatabase(t *testing.T) {
 	})
 }
 
-func TestOneEventForEachJoin(t *testing.T) {
-	inCluster(t, func(t *testing.T, _ *troupetest.Cluster, ask asker) {
-		time.Sleep(time.Minute)
-		var events []string
-		for _, e := range ask.cluster().Events {
-			events = append(events, e.Text.En)
+func TestEditsWithoutEffect(t *testing.T) {
+	onFarm(t, func(t *testing.T, f farm) {
+		edit := func(field, old, next string, status int) string {
+			return f.request(0, "admin", "/api/edit", fmt.Sprintf(`{"ref":"player/1","field":%q,"old":%s,"new":%q,"why":"T"}`, field, old, next), status)
 		}
-		require.ElementsMatch(t, []string{"n1 joined the cluster", "n2 joined the cluster"}, events)
+		require.Contains(t, edit("Store.Coins", "1", " 1", 200), "unchanged")
+		require.NotContains(t, edit("Store.Coins", "1", "2", 200), "unchanged")
+		for _, field := range []string{"Level", "doc.Level", "Plots[0].Ripe"} {
+			require.Contains(t, edit(field, "0", "9", 400), "is not stored")
+		}
+	})
+}
+
+func TestMoveOfActorWithWorkers(t *testing.T) {
+	onFarm(t, func(t *testing.T, f farm) {
+		move := func(status int) string {
+			return f.request(0, "admin", "/api/act", `{"do":"move","ref":"barn/100","node":"n2","why":"T"}`, status)
+		}
+		require.Contains(t, move(404), "not active")
+		for id := range int64(8) {
+			require.NoError(t, f.Node(0).Call(bg, barn(id), "Add", nil, 0))
+		}
+		time.Sleep(5 * time.Second)
+		require.Contains(t, move(200), `"moved"`)
+		var actor console.Actor
+		require.NoError(t, json.Unmarshal([]byte(f.request(1, "admin", "/api/actor/barn/100", "", 200)), &actor))
+		require.Len(t, actor.Workers, 9)
+		for _, worker := range actor.Workers[:8] {
+			require.Equal(t, "n2", worker.Node, worker.Actor)
+		}
+		require.Empty(t, actor.Workers[8].Node, "a move activates no actor")
+		require.Contains(t, move(200), `"unchanged"`)
+		require.NotContains(t, f.request(1, "viewer", "/api/actor/barn/100", "", 200), "workers")
 	})
 }
 

@@ -3,7 +3,9 @@
 package console
 
 import (
+	"cmp"
 	"context"
+	"math"
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
@@ -26,19 +28,21 @@ const (
 	latelyKept  = 2   // of them, half a minute
 	lookFor     = time.Second
 	// interest is how long the node samples continuously after a query.
-	interest   = 10 * time.Second
-	mostBusy   = 12
-	waitOf     = 5 // the number of busiest actors whose mailbox wait is measured
-	mostEvents = 100
+	interest = 10 * time.Second
+	mostBusy = 12
+	waitOf   = 5 // the number of busiest actors whose mailbox wait is measured
+	// startPoll is the pause between two checks whether the node has started.
+	startPoll = 100 * time.Millisecond
 )
 
 // watcher samples one node: continuously while the console is open, and otherwise for 1 s in every 15. Its
 // goroutine ends with the node.
 type watcher struct {
-	node  *troupe.Node
-	cfg   Config
-	build string
-	wake  chan struct{} // capacity 1; signals a query
+	node   *troupe.Node
+	cfg    Config
+	build  string
+	wake   chan struct{} // capacity 1; signals a query
+	events *eventLog
 
 	mu      sync.Mutex
 	started time.Time
@@ -48,9 +52,6 @@ type watcher struct {
 	history []Point
 	counts  []sample
 	running troupe.Running
-	members map[string]memberState
-	events  []Event
-	leader  string
 	without time.Time // since when there is no quorum; zero: there is one
 }
 
@@ -62,12 +63,13 @@ type sample struct {
 	saving  orm.Stats
 }
 
-func newWatcher(node *troupe.Node, cfg Config) *watcher {
-	w := &watcher{node: node, cfg: cfg, build: cfg.Build, started: time.Now(), wake: make(chan struct{}, 1), members: make(map[string]memberState)}
+func newWatcher(desk *admin.Desk, cfg Config) *watcher {
+	node := desk.Node()
+	w := &watcher{node: node, cfg: cfg, build: cfg.Build, started: time.Now(), wake: make(chan struct{}, 1), events: &eventLog{desk: desk}}
 	if w.build == "" {
 		w.build = revision()
 	}
-	node.WatchMembers(w.memberChanged)
+	go w.events.start(node.Inspect().Context())
 	go w.run(node.Inspect().Context())
 	return w
 }
@@ -96,7 +98,7 @@ func revision() string {
 func (w *watcher) run(ctx context.Context) {
 	// Kinds are registered until Start.
 	for w.node.Health().State == "new" {
-		if !pause(ctx, 100*time.Millisecond, nil) {
+		if !pause(ctx, startPoll, nil) {
 			return
 		}
 	}
@@ -107,7 +109,7 @@ func (w *watcher) run(ctx context.Context) {
 	var sampled time.Time
 	for ctx.Err() == nil {
 		lookout.Look(ctx, lookFor)
-		busy := w.inspect(ctx, lookout.Busiest(mostBusy))
+		busy := w.inspect(ctx, lookout.Busiest(math.MaxInt))
 		now := time.Now()
 		due := now.Sub(sampled) >= sampleEvery
 		w.mu.Lock()
@@ -122,13 +124,14 @@ func (w *watcher) run(ctx context.Context) {
 	}
 }
 
-// watchQuorum checks the quorum, so that the first query after an outage knows how long it has
+// watchQuorum checks the leader and the quorum, so that the first query after an outage knows how long it has
 // lasted. While the console is closed, it goes on once a second until the next sample is due.
 func (w *watcher) watchQuorum(ctx context.Context, interested bool) {
 	for end := time.Now().Add(sampleEvery - lookFor); ; {
-		quorum, now := w.node.Health().Quorum, time.Now()
+		health, now := w.node.Health(), time.Now()
+		w.events.noteLeader(health.Leader)
 		w.mu.Lock()
-		w.noteQuorumLocked(quorum, now)
+		w.noteQuorumLocked(health.Quorum, now)
 		interested = interested || now.Sub(w.asked) < interest
 		w.mu.Unlock()
 		if interested || !now.Before(end) || !pause(ctx, min(time.Second, end.Sub(now)), w.wake) {
@@ -154,19 +157,31 @@ func pause(ctx context.Context, d time.Duration, wake <-chan struct{}) bool {
 // of the library's own actors is listed.
 const notableShare = 0.2
 
-// inspect measures the mailbox wait of the busiest actors, and finds stuck actors.
+// messageCost is what a message adds to Busy.Load, in seconds.
+const messageCost = 0.002
+
+func loadOf(b troupe.Busy) float64 { return b.Share + messageCost*b.Rate }
+
+// busiest keeps the waitOf first actors of a list that is ordered by share, and then those with the highest load.
+func busiest(found []troupe.Busy) []troupe.Busy {
+	slices.SortStableFunc(found[min(len(found), waitOf):], func(a, b troupe.Busy) int { return cmp.Compare(loadOf(b), loadOf(a)) })
+	return found[:min(len(found), mostBusy)]
+}
+
+// inspect selects the busiest actors, measures their mailbox wait, and finds stuck actors.
 func (w *watcher) inspect(ctx context.Context, found []troupe.Busy) []Busy {
 	internal := make(map[string]bool)
 	for _, k := range w.node.Kinds() {
 		internal[k.Name] = isInternal(k)
 	}
 	found = slices.DeleteFunc(found, func(b troupe.Busy) bool { return internal[b.Ref.Kind] && b.Share < notableShare })
+	found = busiest(found)
 	busy := make([]Busy, len(found))
 	ctx, cancel := context.WithTimeout(ctx, 300*time.Millisecond)
 	defer cancel()
 	var all sync.WaitGroup
 	for i, b := range found {
-		busy[i].Busy, busy[i].Actor = b, admin.FormatRef(b.Ref)
+		busy[i] = Busy{Busy: b, Actor: admin.FormatRef(b.Ref), Load: loadOf(b)}
 		if i >= waitOf || b.Share < notableShare {
 			continue
 		}
@@ -201,7 +216,7 @@ func (w *watcher) sampleLocked(now time.Time) {
 		w.counts = append(w.counts, s) // rates need two
 		return
 	}
-	p := Point{At: now.Unix(), CPU: w.load.cpu, Heap: heap(), Rate: s.turnsSince(w.counts[len(w.counts)-1])}
+	p := Point{At: now.Unix(), CPU: w.load.cpu, Heap: heap(), Nodes: w.node.Health().Members, Rate: s.turnsSince(w.counts[len(w.counts)-1])}
 	for _, b := range w.busy {
 		p.Wait = max(p.Wait, b.Wait.Seconds())
 		if b.Stuck {
@@ -213,12 +228,6 @@ func (w *watcher) sampleLocked(now time.Time) {
 	}
 	w.history = last(append(w.history, p), historyKept)
 	w.counts = last(append(w.counts, s), countsKept)
-	if leader := w.leaderName(); leader != w.leader {
-		if w.leader != "" && leader != "" {
-			w.noteLocked(Event{At: now, Text: Text{"Leader changed from " + w.leader + " to " + leader, "领导者由 " + w.leader + " 变为 " + leader}})
-		}
-		w.leader = leader
-	}
 }
 
 // last keeps the newest n of list.
@@ -246,70 +255,6 @@ func (w *watcher) db() *orm.DB {
 	return db
 }
 
-// leaderName returns the name of the node that leads the log.
-func (w *watcher) leaderName() string {
-	leader := w.node.Health().Leader
-	for _, m := range w.node.Members() {
-		if m.Addr == leader {
-			return m.Name
-		}
-	}
-	return ""
-}
-
-// memberState is the last event of a member.
-type memberState struct {
-	session uint64
-	text    Text
-}
-
-func (w *watcher) memberChanged(change troupe.MemberEvent) {
-	m, name := change.Member, change.Member.Name
-	if name == w.node.Name() {
-		return
-	}
-	older := slices.ContainsFunc(w.node.Members(), func(self troupe.Member) bool { return self.Name == w.node.Name() && m.Session < self.Session })
-	e := Event{At: time.Now(), Node: name, Voter: m.Voter}
-	switch {
-	case change.Left && m.Draining:
-		e.Text = Text{name + " left the cluster", name + " 已离开"}
-	case change.Left:
-		e.Bad, e.Gone = true, true
-		e.Text = Text{name + " crashed or is unreachable; other nodes take over its actors", name + " 已失联，其余节点接管其 actor"}
-	case m.Draining:
-		e.Text = Text{name + " is draining: it hands over its actors and stops", name + " 正在停机并移交 actor"}
-	default:
-		e.Joined = !older // a node that starts also learns of the members before it
-		e.Text = Text{name + " joined the cluster", name + " 已加入"}
-	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	state := memberState{m.Session, e.Text}
-	if w.members[name] == state {
-		return // the member has only changed something else
-	}
-	w.members[name] = state
-	if change.Left {
-		delete(w.members, name)
-	}
-	w.noteLocked(e)
-}
-
-func (w *watcher) noteLocked(e Event) {
-	w.events = last(append(w.events, e), mostEvents)
-}
-
-// recent returns the newest events first.
-func (w *watcher) recent() []Event {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	events := make([]Event, len(w.events))
-	for i, e := range w.events {
-		events[len(events)-1-i] = e
-	}
-	return events
-}
-
 // picture responds to a query about the node, and extends the continuous sampling.
 func (w *watcher) picture(history bool) Node {
 	now := time.Now()
@@ -326,6 +271,7 @@ func (w *watcher) picture(history bool) Node {
 		Name: w.node.Name(), At: now, Started: w.started, Build: w.build, Health: w.node.Health(),
 		Processors: runtime.GOMAXPROCS(0), CPU: w.load.cpu, Heap: heap(), Goroutines: runtime.NumGoroutine(),
 		Players: -1, Busy: slices.Clone(w.busy), Kinds: w.kindsLocked(now), Saving: w.savingLocked(), History: []Point{},
+		EventsDigest: w.events.currentDigest(),
 	}
 	if n.Busy == nil {
 		n.Busy = []Busy{}

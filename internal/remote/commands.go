@@ -231,11 +231,11 @@ func top(ctx context.Context, c *client, o options, out io.Writer) error {
 				Rate   float64
 			}
 			Busy []struct {
-				Ref       string
-				Share     float64
-				For, Wait int64
-				Queued    int
-				Stuck     bool
+				Ref               string
+				Share, Rate, Load float64
+				For, Wait         int64
+				Queued            int
+				Stuck             bool
 			}
 		}
 	}
@@ -254,20 +254,24 @@ func top(ctx context.Context, c *client, o options, out io.Writer) error {
 	}
 	nodes := [][]string{{"node", "version", "uptime", "cpu", "heap", "players", "actors", "messages"}}
 	type row struct {
-		share float64
-		text  []string
+		isStuck bool
+		load    float64
+		text    []string
 	}
 	var busy []row
 	for _, n := range all.Nodes {
-		active, rate, players := 0, 0.0, "-"
+		active, rate, players, cpu := 0, 0.0, "-", "-"
 		for _, k := range n.Kinds {
 			active, rate = active+k.Active, rate+k.Rate
+		}
+		if n.CPU >= 0 {
+			cpu = fmt.Sprintf("%.0f%%", 100*n.CPU)
 		}
 		if n.Players >= 0 {
 			players = fmt.Sprint(n.Players)
 		}
 		nodes = append(nodes, []string{
-			n.Name, n.Build, span(int64(all.At.Sub(n.Started))), fmt.Sprintf("%.0f%%", 100*n.CPU), fmt.Sprintf("%d MB", n.Heap>>20), players,
+			n.Name, n.Build, span(int64(all.At.Sub(n.Started))), cpu, fmt.Sprintf("%d MB", n.Heap>>20), players,
 			fmt.Sprint(active), fmt.Sprintf("%.0f/s", rate),
 		})
 		for _, b := range n.Busy {
@@ -278,8 +282,9 @@ func top(ctx context.Context, c *client, o options, out io.Writer) error {
 			case b.Wait >= int64(10*time.Millisecond):
 				state = "mailbox latency " + span(b.Wait)
 			}
-			if b.Share >= 0.01 {
-				busy = append(busy, row{b.Share, []string{b.Ref, n.Name, fmt.Sprintf("%.0f%%", 100*b.Share), fmt.Sprint(b.Queued), state}})
+			if load := max(b.Load, b.Share); load >= 0.01 { // a node of an older version sends no load
+				text := []string{b.Ref, n.Name, fmt.Sprintf("%.0f%%", 100*b.Share), fmt.Sprint(b.Queued), fmt.Sprintf("%.0f/s", b.Rate), state}
+				busy = append(busy, row{b.Stuck, load, text})
 			}
 		}
 	}
@@ -292,12 +297,16 @@ func top(ctx context.Context, c *client, o options, out io.Writer) error {
 		return err
 	}
 	slices.SortStableFunc(busy, func(a, b row) int {
-		if a.share > b.share {
+		switch {
+		case a.isStuck == b.isStuck:
+			return cmp.Compare(b.load, a.load)
+		case a.isStuck:
 			return -1
+		default:
+			return 1
 		}
-		return 1
 	})
-	rows := [][]string{{"actor", "node", "busy", "queued", ""}}
+	rows := [][]string{{"actor", "node", "busy", "queued", "messages", ""}}
 	for _, b := range busy[:min(len(busy), 10)] {
 		rows = append(rows, b.text)
 	}
