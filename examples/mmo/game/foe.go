@@ -39,8 +39,8 @@ func (l *Line) foeOf(m *Monster) *foe {
 		return f
 	}
 	f := &foe{Monster: m, line: l}
-	f.kind, _ = l.content.monster(int32(m.ID))                                     // without its row, it stands still and gives nothing
-	mind, err := flow.Begin[foe](l.charts, cmp.Or(f.kind.Chart, "monster/common")) // older tables name none
+	f.kind, _ = l.content.monster(int32(m.ID))                                           // without its row, it stands still and gives nothing
+	mind, err := flow.Begin[foe](l.zoneCharts(), cmp.Or(f.kind.Chart, "monster/common")) // older tables name none
 	if err != nil {
 		l.Logger().Error("a monster without a mind", "monster", m.ID, "error", err)
 	}

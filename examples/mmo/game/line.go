@@ -5,7 +5,6 @@ package game
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"strconv"
 	"time"
 
@@ -51,7 +50,8 @@ type Line struct {
 	room.Room[LineData, Ticket, Prize]
 	area    room.Area[Creature]
 	content actorTables
-	charts  *flow.Charts
+	charts  *flow.Charts   // of the node; see zoneCharts
+	ofZone  *flow.Charts   // nil until the first monster acts
 	foes    map[int32]*foe // the behavior of the monsters, by serial
 	moves   int64
 	meter   meter
@@ -72,12 +72,27 @@ func (l *Line) OnActivate(ctx context.Context) error {
 	if err := services(l, &l.content, nil); err != nil {
 		return err
 	}
+	l.content.actor = asZone{l}
 	charts, ok := troupe.Service[*flow.Charts](l)
 	if !ok {
 		return ErrServices
 	}
-	l.charts, l.foes = charts.In(l), map[int32]*foe{}
+	l.charts, l.foes = charts, map[int32]*foe{}
 	return l.Start(ctx, l.rules())
+}
+
+// asZone is a line under the reference of its zone. A canary of tables or charts for zone/1 therefore reaches all
+// lines of that zone.
+type asZone struct{ *Line }
+
+func (z asZone) Ref() troupe.Ref { return troupe.ID(KindZone, z.Doc.Data.Map.Zone) }
+
+// zoneCharts returns the charts in the version of the line's zone. Call it only after the line has opened.
+func (l *Line) zoneCharts() *flow.Charts {
+	if l.ofZone == nil {
+		l.ofZone = l.charts.In(asZone{l})
+	}
+	return l.ofZone
 }
 
 func (l *Line) rules() room.Rules[Ticket, Prize] {
@@ -144,14 +159,16 @@ func (l *Line) camera(troupe.Ref) (x, y float32) {
 func modeOf(zone int64) string { return strconv.FormatInt(zone, 10) }
 
 func (l *Line) open(_ context.Context, o room.Opening[Ticket]) error {
-	zone, ok := l.content.zone(o.Players[0].Ticket.Body.Zone)
+	l.Doc.Data.Map.Zone = o.Players[0].Ticket.Body.Zone
+	zone, ok := l.content.zone(l.Doc.Data.Map.Zone)
 	if !ok {
 		return ErrNotThere
 	}
 	l.Doc.Data.Map = mapOf(zone)
 	l.populate(zone)
 	l.SetKeepEmpty(keepEmpty)
-	l.SetLabel(fmt.Sprint(time.Now().UnixMilli())) // orders the lines
+	opened := time.Now().UTC().Format("2006-01-02 15:04:05.000")
+	l.SetLabel(opened + " " + zone.Name) // the time orders the lines
 	if zone.ID == Crypt {
 		l.SetAccess(room.ByKey)
 	}

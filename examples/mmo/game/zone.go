@@ -35,6 +35,15 @@ func linesOf(ctx context.Context, from troupe.Caller, zone int64) ([]room.Listin
 	return lines, err
 }
 
+// LinesOf returns the references of a zone's lines, the oldest first.
+func LinesOf(ctx context.Context, from troupe.Caller, zone int64) (refs []troupe.Ref, err error) {
+	lines, err := linesOf(ctx, from, zone)
+	for _, line := range lines {
+		refs = append(refs, troupe.Name(KindLine, line.Key))
+	}
+	return refs, err
+}
+
 // Status is for the console.
 func (z *Zone) Status(ctx context.Context) (ZoneStatus, error) {
 	sum := ZoneStatus{ID: z.ID(), Name: z.content.Tables().Zones[z.ID()].Name}

@@ -36,6 +36,7 @@ export function mount(element, place) {
     button.onclick = async () => {
       const why = place.about.why ? prompt(t.why) : "";
       if (why === null) return;
+      button.disabled = true;
       try {
         await ask(`${place.base}reload`, { why });
         await show();
@@ -43,6 +44,7 @@ export function mount(element, place) {
       } catch (failed) {
         said.textContent = failed.message;
       }
+      button.disabled = false;
     };
     line.append(button);
   }
