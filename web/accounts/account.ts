@@ -27,6 +27,9 @@ export interface Found { kind: string; accounts: Account[]; graceHours: number }
 
 export const titleOf = (a: Account): string => a.name ?? a.email ?? a.pendingEmail ?? (a.providers.join(", ") || t("guest"));
 
+/** canSignIn in account/record.go: the account has a way in besides its devices. */
+export const canSignIn = (a: Account): boolean => (a.hasPassword && !!(a.name ?? a.email)) || a.providers.length > 0;
+
 /** The support role may do all actions on accounts. */
 export const may = ({ about }: Place, right: Right): boolean => !!about.support || !!about.may?.includes(right);
 

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: MIT
 
 import type { JSX } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import "./accounts.css";
+import { useKept } from "../kit/address";
 import { get, post } from "../kit/desk";
 import { moment, zone } from "../kit/format";
 import { useName } from "../kit/names";
 import { useNickname } from "../kit/nickname";
-import { Panel, screen, Table, Trouble, useAsk, type Place } from "../kit/screen";
+import { Action } from "../kit/pending";
+import { None, Panel, screen, Table, Trouble, useAsk, useWatched, type Place } from "../kit/screen";
 import { styled } from "../kit/styled";
 import { download, may, titleOf, type Account, type Found } from "./account";
 import { Profile } from "./profile";
@@ -15,6 +17,7 @@ import { t } from "./words";
 
 /** maxMatches in account/search.go. */
 const MAX_MATCHES = 20;
+const REFRESH_MS = 5000;
 
 /** An account without a name or address has the name under which the console shows its player. */
 function Row({ of: a, kind, place }: { of: Account; kind: string; place: Place }): JSX.Element {
@@ -33,27 +36,21 @@ function Row({ of: a, kind, place }: { of: Account; kind: string; place: Place }
 
 /** Without a text, the search shows the newest accounts. */
 function Search({ place }: { place: Place }): JSX.Element {
-  const [text, setText] = useState(""), [query, setQuery] = useState({ text });
-  const [{ found, trouble, isSearch }, setResult] = useState<{ found?: Found; trouble?: Error; isSearch?: boolean }>({});
-  useEffect(() => {
-    let current = true;
-    const response = query.text ? post<Found>(`${place.base}find`, { ...query, partial: true }) : get<Found>(`${place.base}newest`);
-    response.then((result) => current && setResult({ found: result, isSearch: !!query.text }), (why: Error) => current && setResult({ trouble: why }));
-    return () => { current = false; };
-  }, [place.base, query]);
+  const [query, setQuery] = useKept("accounts", ""), [text, setText] = useState(query), isSearch = query !== "";
+  const [found, trouble] = useWatched<Found>(place, isSearch ? "find" : "newest", REFRESH_MS, isSearch ? { text: query, partial: true } : undefined);
   const type = (typed: string): void => {
     setText(typed);
-    if (typed === "") setQuery({ text: "" });
+    if (typed === "") setQuery("");
   };
   return (
     <section class="results">
-      <form class="line" onSubmit={(e) => { e.preventDefault(); setQuery({ text: text.trim() }); }}>
+      <form class="line" onSubmit={(e) => { e.preventDefault(); setQuery(text.trim()); }}>
         <label>{t("query")}<input type="search" value={text} maxLength={300} autocomplete="off" onInput={(e) => type(e.currentTarget.value)} /></label>
         <button class="main" disabled={text.trim() === ""}>{t("find")}</button>
       </form>
       <Trouble why={trouble} />
       {found && <Panel title={t(isSearch ? "matches" : "newest")} note={zone()}>
-        {found.accounts.length === 0 ? <p class="empty">{t(isSearch ? "none" : "noneYet")}</p> : (
+        {found.accounts.length === 0 ? <None unless={trouble}>{t(isSearch ? "none" : "noneYet")}</None> : (
           <Table head={[t("name"), t("email"), `#${t("created")}`]}>{found.accounts.map((a) => <Row key={a.id} of={a} kind={found.kind} place={place} />)}</Table>
         )}
         {isSearch && found.accounts.length >= MAX_MATCHES && <p class="empty">{t("more")}</p>}
@@ -68,7 +65,6 @@ function Restore({ place }: { place: Place }): JSX.Element {
   const [dialogue, ask] = useAsk(place.about);
   const [list, setList] = useState(""), [result, setResult] = useState<{ deleted: number; gone: number }>(), [trouble, setTrouble] = useState<Error>();
   const confirm = ({ accounts, gone }: Preview): void => {
-    setTrouble(undefined);
     if (accounts.length === 0) return setResult({ deleted: 0, gone });
     ask({
       title: `${t("again")}: ${accounts.length}`, button: t("again"), danger: true, command: () => "troupe account erase-again FILE -yes",
@@ -78,18 +74,18 @@ function Restore({ place }: { place: Place }): JSX.Element {
       run: async (why) => { setResult(await post(place.base + "erase-again", { list, why })); },
     });
   };
-  const again = (): void => void post<Preview>(place.base + "erase-again", { list, preview: true }).then(confirm, setTrouble);
-  const save = (): void => void get<number[]>(place.base + "erased").then((ids) => download("erased-accounts.json", JSON.stringify(ids, null, 1)), setTrouble);
+  const again = async (): Promise<void> => confirm(await post<Preview>(place.base + "erase-again", { list, preview: true }));
+  const save = async (): Promise<void> => download("erased-accounts.json", JSON.stringify(await get<number[]>(place.base + "erased"), null, 1));
   return (
     <details class="restore"><summary>{t("restore")}</summary>
       {dialogue}
       <p class="empty">{t("restoreNote")}</p>
       <Trouble why={trouble} />
       <p class="line">
-        <button onClick={save}>{t("download")}</button>
+        <Action run={save} failed={setTrouble}>{t("download")}</Action>
         {may(place, "operate") && <>
           <label>{t("list")}<textarea rows={2} value={list} onInput={(e) => setList(e.currentTarget.value)} /></label>
-          <button class="danger" disabled={list.trim() === ""} onClick={again}>{t("again")}…</button>
+          <Action class="danger" disabled={list.trim() === ""} run={again} failed={setTrouble}>{t("again")}…</Action>
         </>}
       </p>
       {result && <p role="status">{t("deleted")}: {result.deleted}; {t("gone")}: {result.gone}</p>}

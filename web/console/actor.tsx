@@ -1,20 +1,23 @@
 // SPDX-License-Identifier: MIT
 
 import type { JSX } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { quoted } from "../kit/ask";
 import { get, post, type About } from "../kit/desk";
 import { clock, span, zone } from "../kit/format";
 import { useName } from "../kit/names";
 import { nicknameOf } from "../kit/nickname";
-import { Panel, Sign, Trouble, useAsk, useWatched, type Place } from "../kit/screen";
+import { Action } from "../kit/pending";
+import { Panel, Ref, Sign, Table, Trouble, useAsk, useWatched, type Place } from "../kit/screen";
 import type { Slots } from "../kit/slots";
 import { say } from "../kit/text";
 import { AuditEntries } from "./audit";
 import { Call, useSupportCalls } from "./call";
+import { editPlan } from "./edit";
 import { FaultList } from "./faults";
-import { Messages, plain } from "./messages";
+import { Messages } from "./messages";
 import { More } from "./more";
+import { movePlan } from "./move";
 import type { Actor, Cluster } from "./types";
 import { Fields } from "./value";
 import { t } from "./words";
@@ -23,18 +26,6 @@ const here = { base: "" };
 
 /** Shows an element whose content belongs to another screen. */
 const Slot = ({ of }: { of: HTMLElement }): JSX.Element => <div class="slot" ref={(box) => { if (box && of.parentNode !== box) box.append(of); }} />;
-
-/** The field for a new value, which is read when somebody presses the button. */
-function NewValue({ value, into }: { value: unknown; into: { text: string } }): JSX.Element {
-  const [text, setText] = useState(into.text);
-  return <label>{plain(value)} →<input value={text} autocomplete="off" onInput={(e) => setText(into.text = e.currentTarget.value)} /></label>;
-}
-
-/** The node to which an actor is to move, which is read when somebody presses the button. */
-function Target({ nodes, into }: { nodes: string[]; into: { node: string } }): JSX.Element {
-  const [node, setNode] = useState(into.node);
-  return <label>{t("to")}<select value={node} onChange={(e) => setNode(into.node = e.currentTarget.value)}>{nodes.map((n) => <option key={n} value={n}>{n}</option>)}</select></label>;
-}
 
 interface Props { of: string; about: About; all: Cluster | undefined; place: Pick<Place, "actor">; account: (slots: Slots) => JSX.Element | false; room: JSX.Element | false; boards: JSX.Element | false; history: JSX.Element | false }
 
@@ -45,49 +36,34 @@ export function ActorScreen({ of, about, all, place, account, room, boards, hist
   const [slots] = useState<Slots>(() => ({ notices: document.createElement("div"), menu: document.createElement("div") }));
   const [expanded, setExpanded] = useState<boolean>();
   const name = useName(of, place.actor(of)) || nicknameOf(actor), title = `${name} ${of}`.trim();
-  const [stack, setStack] = useState("");
-  const [problem, setProblem] = useState<Error>();
-  useEffect(() => {
-    setStack("");
-    setProblem(undefined);
-  }, [of]);
+  const [stack, setStack] = useState(""), [problem, setProblem] = useState<Error>();
   const may = (right: "read" | "change" | "operate"): boolean => about.may?.includes(right) ?? false;
   const restart = (): void => ask({
     title: `${t("restart")} ${of}`, button: t("restart"), children: <p>{t("restartNote")}</p>, command: () => `troupe restart ${quoted(of)}`,
-    run: async (why) => { await post("api/act", { do: "restart", ref: of, why }); },
+    run: async (why) => {
+      await post("api/act", { do: "restart", ref: of, why });
+      return `${t("done")} ${t("restart")} ${title}`;
+    },
   });
-  const others = (all?.nodes ?? []).map((n) => n.name).filter((n) => n !== actor?.node);
-  const move = (): void => {
-    const into = { node: others[0] ?? "" };
-    ask({
-      title: `${t("move")} ${of}`, button: t("move"), children: <><p>{t("moveNote")}</p><Target nodes={others} into={into} /></>,
-      command: () => `troupe move ${quoted(of)} ${quoted(into.node)}`,
-      run: async (why) => { await post("api/act", { do: "move", ref: of, node: into.node, why }); },
-    });
-  };
+  const workers = actor?.workers ?? [];
+  const isMovable = actor?.movable || workers.some((w) => w.node);
   const ban = t(actor?.account ? "block" : "ban"); // the account has a button "Ban" already
   const block = (): void => ask({
     title: `${ban} ${title}`, button: ban, danger: true, children: <p>{t("blockNote")}</p>, command: () => `troupe block ${quoted(of)}`,
-    run: async (why) => { await post("api/act", { do: "block", ref: of, why }); },
+    run: async (why) => {
+      await post("api/act", { do: "block", ref: of, why });
+      return `${t("done")} ${ban} ${title}`;
+    },
   });
-  const edit = (document: string) => (field: string, value: unknown, seen?: object): void => {
-    const into = { text: value === null ? "" : plain(value) };
-    ask({
-      title: `${title}: ${field}`, button: t("edit"), children: <><p>{t("editNote")}</p>{seen && <p class="seen"><code>{plain(seen)}</code></p>}<NewValue value={value} into={into} /></>,
-      command: () => `troupe edit ${quoted(of)} ${quoted(`${document}.${field}=${into.text}`)}${seen ? ` -seen ${quoted(JSON.stringify(seen))}` : ""}`,
-      run: async (why) => { await post("api/edit", { ref: of, field: `${document}.${field}`, old: value, seen, new: into.text, why }); },
-    });
-  };
-  const find = (): void => {
-    get<{ stack: string }>(`api/stack/${encodeURIComponent(of)}`).then((s) => setStack(s.stack || t("none")), setProblem);
-  };
+  const edit = (document: string) => (field: string, value: unknown, seen?: object): void => ask(editPlan({ actor: of, title, document, field, value, seen }));
+  const find = async (): Promise<void> => setStack((await get<{ stack: string }>(`api/stack/${encodeURIComponent(of)}`)).stack || t("none"));
   const library = actor?.library ?? [], documents = actor?.documents ?? [];
   const isLibrary = (...path: string[]): boolean => library.some((field) => `${path.join(".")}.`.startsWith(`${field}.`));
   const gameDocuments = documents.filter((d) => !isLibrary(d.field));
   const libraryDocuments = documents.filter((d) => library.some((field) => `${field}.`.startsWith(`${d.field}.`)));
   const technical = expanded ?? !actor?.player, supports = may("change") || about.support;
   const calls = useSupportCalls(supports && actor && !actor.personal && actor.stored !== "missing" ? of : undefined, title, about, ask);
-  const stackButton = may("operate") && actor?.running && <button onClick={find}>{t("where")}</button>, isStuck = actor?.state === "busy";
+  const stackButton = may("operate") && actor?.running && <Action run={find} failed={setProblem}>{t("where")}</Action>, isStuck = actor?.state === "busy";
   return (
     <div class="actor">{dialogue}
       <section class="who">
@@ -103,7 +79,7 @@ export function ActorScreen({ of, about, all, place, account, room, boards, hist
           <More>
             {!isStuck && stackButton}
             {may("operate") && actor?.active && <button onClick={restart}>{t("restart")}…</button>}
-            {may("operate") && actor?.movable && others.length > 0 && <button onClick={move}>{t("move")}…</button>}
+            {may("operate") && actor && isMovable && all && all.nodes.length > 1 && <button onClick={() => ask(movePlan(all, actor, workers, place))}>{t("move")}…</button>}
             {calls.destructive}
             {supports && actor?.block && <button class="danger" onClick={block}>{ban}…</button>}
             <Slot of={slots.menu} />
@@ -113,6 +89,10 @@ export function ActorScreen({ of, about, all, place, account, room, boards, hist
       </section>
       {calling && <Call of={of} about={about} close={() => setCalling(false)} />}
       {stack && <Panel title={t("where")}><pre class="stack">{stack}</pre></Panel>}
+      {(workers.length > 0 || actor?.workersError) && <Panel title={t("workers")}>
+        <Trouble why={actor?.workersError ? new Error(actor.workersError) : undefined} />
+        <Table head={["Actor", t("node")]}>{workers.map((w) => <tr key={w.ref}><td><Ref of={w.ref} place={place} /></td><td>{w.node ?? "–"}</td></tr>)}</Table>
+      </Panel>}
       {may("read") && (actor ? !actor.player : !!trouble) && room}
       {actor && <div>
         {gameDocuments.map((d) => (

@@ -2,8 +2,9 @@
 
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
+import { useKept } from "../kit/address";
 import { instant, moment, zone } from "../kit/format";
-import { Panel, Ref, Trouble, useWatched, type Place } from "../kit/screen";
+import { None, Panel, Ref, Trouble, useWatched, type Place } from "../kit/screen";
 import { say } from "../kit/text";
 import { Search } from "./search";
 import { t } from "./words";
@@ -40,7 +41,7 @@ export function AuditEntries({ filter, place }: { filter: Record<string, string>
   return (
     <Panel title={t("audit")} note={zone()}>
       <Trouble why={page?.error ? new Error(`${t("onlyMemory")} ${page.error}`) : trouble} />
-      {page?.entries.length === 0 && <p class="empty">{t("noEntries")}</p>}
+      {page?.entries.length === 0 && <None unless={trouble ?? page.error}>{t("noEntries")}</None>}
       <ol class="audit">{page?.entries.map((e) => <Row key={e.id} of={e} except={filter.actor} place={place} />)}</ol>
       {before && <button onClick={() => setBefore("")}>{t("newest")}</button>} {page?.next && <button onClick={() => setBefore(page.next ?? "")}>{t("older")}</button>}
     </Panel>
@@ -48,7 +49,7 @@ export function AuditEntries({ filter, place }: { filter: Record<string, string>
 }
 
 export function AuditScreen({ place }: { place: Links }): JSX.Element {
-  const [form, setForm] = useState({ user: "", actor: "", since: "", until: "" });
+  const [form, setForm] = useKept("audit", { user: "", actor: "", since: "", until: "" });
   const filter = { ...form, since: instant(form.since), until: instant(form.until) };
   const input = (name: "user" | "since" | "until"): JSX.Element => (
     <input name={name} {...(name === "user" ? { type: "search" } : { type: "datetime-local" })} value={form[name]} onInput={(e) => setForm({ ...form, [name]: e.currentTarget.value })} />

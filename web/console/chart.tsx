@@ -20,8 +20,11 @@ const Line = ({ dash = [], color }: { dash?: number[]; color: string }): JSX.Ele
 /** A line of a chart: a node, or the sum of all nodes. */
 type Series = Pick<Node, "name" | "history">;
 
+/** A figure of a sample, or null if it is unknown. */
+type Figure = (p: Point) => number | null;
+
 /** Times that all nodes share, and the values of each node at them. */
-export function align(nodes: Series[], of: (p: Point) => number): uPlot.AlignedData {
+export function align(nodes: Series[], of: Figure): uPlot.AlignedData {
   const slots = new Set<number>();
   const by = nodes.map((n) => new Map(n.history.map((p) => {
     const slot = Math.floor(p.at / STEP) * STEP;
@@ -30,13 +33,16 @@ export function align(nodes: Series[], of: (p: Point) => number): uPlot.AlignedD
   })));
   const times = [...slots].sort((a, b) => a - b);
   // Nodes take their samples seconds apart: one that is still to come is as the last one.
-  return [times, ...by.map((m) => times.map((at) => m.get(at) ?? m.get(at - STEP) ?? null))];
+  return [times, ...by.map((m) => times.map((at) => (m.has(at) ? m.get(at) : m.get(at - STEP)) ?? null))];
 }
 
-/** The players of all nodes, as one series. */
+/** The players of all nodes, as one series. A point has no players if a node of that time has no sample. */
 export function totalPlayers(nodes: Series[]): Series {
-  const [times, ...each] = align(nodes, (p) => p.players ?? 0);
-  const sum = (i: number): number => each.reduce((total, values) => total + (values[i] ?? 0), 0);
+  const [times, ...players] = align(nodes, (p) => p.players ?? null), [, ...sizes] = align(nodes, (p) => p.nodes ?? 0);
+  const sum = (i: number): number | undefined => {
+    const known = players.flatMap((values) => values[i] ?? []), size = Math.max(...sizes.map((values) => values[i] ?? 0));
+    return known.length < size ? undefined : known.reduce((total, n) => total + n, 0);
+  };
   return { name: t("allNodes"), history: Array.from(times, (at, i) => ({ at, players: sum(i), rate: 0, cpu: 0, wait: 0, heap: 0 })) };
 }
 
@@ -48,7 +54,7 @@ export function standsOut(data: uPlot.AlignedData, limit: number): number {
   return value >= limit && value > 2 * (others[others.length >> 1] ?? 0) ? worst : -1;
 }
 
-interface Props { title: string; nodes: Series[]; of: (p: Point) => number; limit: number; show: (v: number) => string; theme: Theme }
+interface Props { title: string; nodes: Series[]; of: Figure; limit: number; show: (v: number) => string; theme: Theme }
 
 /** One figure of all nodes over an hour: the node that stands out has the color of a problem. */
 export function Chart({ title, nodes, of, limit, show, theme }: Props): JSX.Element {
@@ -84,17 +90,18 @@ export function Chart({ title, nodes, of, limit, show, theme }: Props): JSX.Elem
       plot.current = undefined;
     };
   }, [shape]);
-  useEffect(() => plot.current?.setData(data), [data[0].at(-1), data[0].length]);
-  const i = at ?? data[0].length - 1, values = data.slice(1).map((s) => s[i] ?? 0);
-  const others = values.filter((_, n) => n !== worst);
+  useEffect(() => plot.current?.setData(data), [JSON.stringify(data)]);
+  const i = at ?? data[0].length - 1, values = data.slice(1).map((s) => s[i] ?? null);
+  const others = values.flatMap((value, n) => (n === worst ? [] : value ?? []));
+  const shown = (value: number | null | undefined): string => (typeof value === "number" ? show(value) : t("unknown"));
   return (
     <div class="chart">
       <h3>{title}<span>{at === null ? t("now") : clock((data[0][i] ?? 0) * 1000)}</span>
-        {worst >= 0 && <b class="bad">{nodes[worst]?.name} {show(values[worst] ?? 0)}</b>}
-        {!named && <em>{show(Math.min(...others))} – {show(Math.max(...others))}</em>}</h3>
+        {worst >= 0 && <b class="bad">{nodes[worst]?.name} {shown(values[worst])}</b>}
+        {!named && others.length > 0 && <em>{show(Math.min(...others))} – {show(Math.max(...others))}</em>}</h3>
       <div ref={box} style={{ height: `${HEIGHT}px` }} />
       <ul class="legend">
-        {nodes.map((node, n) => (named || n === worst) && <li key={node.name}><Line dash={dash(n)} color={color(n)} />{node.name} {show(values[n] ?? 0)}</li>)}
+        {nodes.map((node, n) => (named || n === worst) && <li key={node.name}><Line dash={dash(n)} color={color(n)} />{node.name} {shown(values[n])}</li>)}
         {!named && <li><Line color="--quiet" />{t("lineEach")}</li>}
       </ul>
     </div>

@@ -2,13 +2,15 @@
 
 import type { ComponentChildren, JSX } from "preact";
 import { post, type About } from "../kit/desk";
-import { ago, bytes, clock, count, span, zone } from "../kit/format";
+import { ago, bytes, clock, count, percent, span, zone } from "../kit/format";
 import type { Theme } from "../kit/look";
-import { Panel, Ref, Sign, Table, useAsk, type Place } from "../kit/screen";
+import { None, Panel, Ref, Sign, Table, useAsk, type Place } from "../kit/screen";
 import { say, spoken } from "../kit/text";
 import { Chart, totalPlayers } from "./chart";
 import { brief } from "./messages";
-import type { Build, Cluster, Finding, Kind, Quorum, Text } from "./types";
+import { movePlan } from "./move";
+import { Silent } from "./trouble";
+import type { Build, Busy, Cluster, Finding, Kind, Quorum, Text } from "./types";
 import { t } from "./words";
 
 type Links = Pick<Place, "actor">;
@@ -64,19 +66,28 @@ const Voters = ({ quorum }: { quorum: Quorum }): JSX.Element => (
   </section>
 );
 
-function Busiest({ all, place }: { all: Cluster; place: Links }): JSX.Element {
-  const rows = all.nodes.flatMap((n) => n.busy.map((b) => ({ ...b, node: n.name }))).sort((a, b) => b.share - a.share).filter((b) => b.share >= 0.005).slice(0, 8);
+const isTroubled = (b: Busy): boolean => b.stuck || (b.wait >= 1e8 && b.share >= 0.5);
+
+/** A node of an older version sends no load. */
+const loadOf = (b: Busy): number => b.load ?? b.share;
+
+function Busiest({ all, about, place }: { all: Cluster; about: About; place: Links }): JSX.Element {
+  const [dialogue, ask] = useAsk(about);
+  const rows = all.nodes.flatMap((n) => n.busy.map((b) => ({ ...b, node: n.name }))).filter((b) => loadOf(b) >= 0.005)
+    .sort((a, b) => Number(isTroubled(b)) - Number(isTroubled(a)) || loadOf(b) - loadOf(a)).slice(0, 6);
+  const greatest = Math.max(1, ...rows.map(loadOf)), mayMove = all.nodes.length > 1 && about.may?.includes("operate");
+  const isMovable = (ref: string): boolean => all.nodes.some((n) => n.kinds.some((k) => k.class === "virtual" && !k.internal && ref.startsWith(`${k.name}/`)));
   return (
-    <Panel title={t("busy")} note={t("busyNote")}>
-      {rows.length === 0 && <p class="empty">{t("nobody")}</p>}
-      <ol class="busy">{rows.map((b) => {
-        const bad = b.stuck || (b.wait >= 1e8 && b.share >= 0.5);
-        return (
-          <li key={b.ref + b.node} class={bad ? "bad" : ""}><span><Ref of={b.ref} place={place} /> <small>{b.node}</small></span><b>{(100 * b.share).toFixed(0)}%</b>
-            <progress value={b.share} max={1} aria-hidden="true" />
-            {bad && <em>{b.stuck ? `${t("stuck")} ${span(b.for / 1e6)}` : `${t("waitsFor")} ${span(b.wait / 1e6)}`}{b.queued > 0 && `, ${b.queued} ${t("waits")}`}</em>}</li>
-        );
-      })}</ol>
+    <Panel title={t("busy")} note={t("busyNote")}>{dialogue}
+      {rows.length === 0 && <None unless={all.silent.length}>{t("nobody")}</None>}
+      <ol class="busy">{rows.map((b) => (
+        <li key={b.ref + b.node} class={isTroubled(b) ? "bad" : ""}><Ref of={b.ref} place={place} />
+          <b>{b.rate !== undefined && `${count(b.rate)}/s · `}{percent(b.share)}</b>
+          <small>{b.node}</small>
+          {mayMove && isMovable(b.ref) && <button class="plain" onClick={() => ask(movePlan(all, b, [], place))}>{t("move")}…</button>}
+          <progress value={loadOf(b)} max={greatest} aria-hidden="true" />
+          {isTroubled(b) && <em>{b.stuck ? `${t("stuck")} ${span(b.for / 1e6)}` : `${t("waitsFor")} ${span(b.wait / 1e6)}`}{b.queued > 0 && `, ${b.queued} ${t("waits")}`}</em>}</li>
+      ))}</ol>
     </Panel>
   );
 }
@@ -86,7 +97,10 @@ function Nodes({ all, about }: { all: Cluster; about: About }): JSX.Element {
   const players = all.nodes.some((n) => n.players >= 0), saves = all.nodes.some((n) => n.saving), operates = about.may?.includes("operate") ?? false;
   const drain = (node: string): void => ask({
     title: `${t("drain")} ${node}`, button: t("drain"), type: node, danger: true, children: <p>{t("drainNote")}</p>, command: () => `troupe drain ${node}`,
-    run: async (why) => { await post("api/act", { do: "drain", node, why }); },
+    run: async (why) => {
+      await post("api/act", { do: "drain", node, why });
+      return say(`${node} is draining.`, `${node} 正在停机。`);
+    },
   });
   return (
     <Panel title={t("nodes")} note={`${all.nodes.length} / ${all.nodes.length + all.silent.length}`}>{dialogue}<div class="nodes">
@@ -113,7 +127,7 @@ const Changed = ({ all }: { all: Cluster }): JSX.Element => (
 );
 
 export function ClusterScreen({ all, stale, past, about, place, theme }: { all: Cluster; stale: boolean; past: Cluster | undefined; about: About; place: Links; theme: Theme }): JSX.Element {
-  const nodes = past?.nodes ?? [];
+  const nodes = past?.nodes ?? [], total = totalPlayers(nodes);
   return (
     <>
       {!stale && <Findings found={all.findings} place={place} about={about} />}
@@ -123,15 +137,18 @@ export function ClusterScreen({ all, stale, past, about, place, theme }: { all: 
           <Panel title={t("hour")} note={nodes[0]?.history[0] && `${clock(nodes[0].history[0].at * 1000)} – ${clock(all.at)}`}>
             {nodes.length > 0 && !nodes.some((n) => n.history.length > 1) && <p class="empty">{t("young")}</p>}
             {nodes.some((n) => n.history.length > 1) && <>
-              {nodes.some((n) => n.players >= 0) && <Chart title={t("online")} nodes={[totalPlayers(nodes)]} of={(p) => p.players ?? 0} limit={Infinity} show={count} theme={theme} />}
+              {nodes.some((n) => n.players >= 0) && <>
+                <Chart title={t("online")} nodes={[total]} of={(p) => p.players ?? null} limit={Infinity} show={count} theme={theme} />
+                {total.history.slice(1).some((p) => p.players === undefined) && <p class="gaps">{t("gaps")}</p>}
+              </>}
               <Chart title={t("wait")} nodes={nodes} of={(p) => p.wait * 1000} limit={100} show={span} theme={theme} />
-              <Chart title={t("cpu")} nodes={nodes} of={(p) => Math.max(0, p.cpu) * 100} limit={80} show={(v) => `${v.toFixed(v < 10 ? 1 : 0)}%`} theme={theme} />
+              <Chart title={t("cpu")} nodes={nodes} of={(p) => (p.cpu < 0 ? null : p.cpu * 100)} limit={80} show={(v) => `${v.toFixed(v < 10 ? 1 : 0)}%`} theme={theme} />
               <Chart title={t("rate")} nodes={nodes} of={(p) => p.rate} limit={Infinity} show={(v) => count(v) + "/s"} theme={theme} />
             </>}
           </Panel>
           <Nodes all={all} about={about} />
         </div>
-        <div><Busiest all={all} place={place} /><Changed all={all} /></div>
+        <div><Busiest all={all} about={about} place={place} /><Changed all={all} /></div>
       </div>
     </>
   );
@@ -146,6 +163,7 @@ export function KindsScreen({ all }: { all: Cluster }): JSX.Element {
     <>
       <Panel title={t("kinds")} note={`${all.nodes.length} / ${all.nodes.length + all.silent.length} ${t("nodes").toLowerCase()}`}>
         <Kinds of={kinds.filter((k) => !k.internal)} />
+        <Silent of={all.silent} />
       </Panel>
       {library.length > 0 && <Panel title={t("libraryKinds")}><Kinds of={library} /></Panel>}
       {all.builds && <Builds builds={all.builds} />}

@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import { clock } from "../kit/format";
-import { Panel, Ref, Trouble, useWatched, type Place } from "../kit/screen";
+import { None, Panel, Ref, Trouble, useWatched, type Place } from "../kit/screen";
 import { Silent } from "./trouble";
 import type { Fault, Silence } from "./types";
 import { t } from "./words";
@@ -48,7 +48,7 @@ export function FaultsScreen({ place }: { place: Links }): JSX.Element {
   const [all, trouble] = useWatched<{ silent: Silence[]; faults: Fault[] }>(here, "api/faults", 3000);
   return (
     <Panel title={t("faults")} note={t("last")}><Trouble why={trouble} />
-      {all?.faults.length === 0 && <p class="empty">{t("noFaults")}</p>}
+      {all?.faults.length === 0 && <None unless={trouble ?? all.silent.length}>{t("noFaults")}</None>}
       {all && <FaultList faults={all.faults} place={place} />}
       <Silent of={all?.silent} />
     </Panel>

@@ -5,6 +5,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import "uplot/dist/uPlot.min.css";
 import "../kit/kit.css";
 import "./console.css";
+import { decoded } from "../kit/address";
 import { get, type About } from "../kit/desk";
 import { clock, zone } from "../kit/format";
 import { useLook } from "../kit/look";
@@ -30,7 +31,11 @@ const openActor = (ref: string): void => { location.hash = `/actor/${encodeURICo
 const ROOMS = "troupe-rooms";
 const searchRooms = (text: string): void => { location.hash = `/page/${ROOMS}/${encodeURIComponent(String(new URLSearchParams({ text })))}`; };
 
-const parts = (): string[] => location.hash.replace(/^#\/?/, "").split("/").map(decodeURIComponent);
+/** The screen and its arguments. A typed address can have an actor's slash without an escape. */
+function parts(): string[] {
+  const [screen = "", ...rest] = location.hash.replace(/^#\/?/, "").split("/").map(decoded);
+  return screen === "actor" ? [screen, rest.join("/")] : [screen, rest[0] ?? "", rest.slice(1).join("/")];
+}
 
 /** A page of another package, which brings its own screen. */
 function Module({ name, path, about, lang, slots }: { name: string; path: string; about: About; lang: Lang; slots?: Slots | undefined }): JSX.Element {
@@ -87,6 +92,7 @@ function App(): JSX.Element {
     if (screen === "faults") return <FaultsScreen place={links} />;
     if (screen === "calls") return <CallsScreen place={links} />;
     if (screen === "documents") return <DocumentsScreen place={links} />;
+    if (screen === "page" && !about.pages.includes(of)) return <Trouble why={new Error(`${t("noPage")} ${of}`)} />;
     if (screen === "page") return <Module name={of} path={rest} about={about} lang={lang} />;
     if (!all) return null;
     return (

@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { listed, namesIn, useConstants } from "../kit/constants";
-import { watch } from "../kit/desk";
+import { get, watch } from "../kit/desk";
 import { clock, span } from "../kit/format";
 import { Panel, Ref, Trouble, type Place } from "../kit/screen";
 import type { Message } from "./types";
@@ -23,7 +23,7 @@ export function Messages({ of, place }: { of: string; place: Pick<Place, "actor"
   useEffect(() => {
     let last = 0;
     setAll([]);
-    return watch<Message[]>(() => `api/messages/${encodeURIComponent(of)}?after=${last}`, (heard) => {
+    return watch((signal) => get<Message[]>(`api/messages/${encodeURIComponent(of)}?after=${last}`, signal), (heard) => {
       last = heard.at(-1)?.number ?? last;
       setTrouble(undefined);
       if (heard.length) setAll((old) => [...heard.reverse(), ...old].slice(0, KEPT));

@@ -6,13 +6,13 @@ export interface Text { en: string; zh: string }
 
 export interface Finding { rule: string; weight: number; what: Text; why: Text; ref?: string; node?: string; errorId?: string }
 
-export interface Busy { ref: string; share: number; for: number; queued: number; wait: number; stuck: boolean }
+export interface Busy { ref: string; share: number; rate?: number; load?: number; for: number; queued: number; wait: number; stuck: boolean }
 
 export interface Kind { name: string; class: string; internal?: boolean; active: number; rate: number; turn: number; seen: number; counts?: Record<string, number> }
 
 export interface Build { build: string; nodes: string[]; started: string; kinds: { name: string; turns: number; turn: number; seen: number; failed: number }[] }
 
-export interface Point { at: number; rate: number; cpu: number; wait: number; heap: number; players?: number }
+export interface Point { at: number; rate: number; cpu: number; wait: number; heap: number; players?: number; nodes?: number }
 
 export interface Node {
   name: string;
@@ -92,6 +92,8 @@ export interface Actor {
   block?: boolean;
   account?: boolean;
   library?: string[];
+  workers?: { ref: string; node?: string }[];
+  workersError?: string;
 }
 
 export type Form = "integer" | "number" | "text" | "bool" | "time" | "duration" | "bytes" | "actor" | "struct" | "json";

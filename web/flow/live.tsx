@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { get, post, Refused } from "../kit/desk";
 import { clock, count } from "../kit/format";
+import { Action } from "../kit/pending";
 import { Trouble, useWatched, type Place } from "../kit/screen";
 import { say } from "../kit/text";
 import { choicesOf, named, type Words } from "./palette";
@@ -68,15 +69,14 @@ function Known({ told, words, title }: { told: Told[]; words: Words; title: (id:
 /** Pause, single steps, and a box at which to stop: the run waits, and its actor goes on. */
 function Holds({ film, of, picked, place, title }: { film: Film; of: Sight; picked: string; place: Place; title: (id: string) => string }): JSX.Element {
   const [trouble, setTrouble] = useState<Error>(), { paused, at } = film.hold;
-  const hold = (how: { paused?: boolean; steps?: number; at?: string }): void => {
-    post(`${place.base}hold`, { chart: of.chart, run: of.run, ...(of.of ? { actor: of.of } : { node: of.node }), paused, at, ...how }).then(() => setTrouble(undefined), setTrouble);
-  };
+  const hold = (how: { paused?: boolean; steps?: number; at?: string }) => (): Promise<unknown> =>
+    post(`${place.base}hold`, { chart: of.chart, run: of.run, ...(of.of ? { actor: of.of } : { node: of.node }), paused, at, ...how });
   return (
     <>
       <p class="line holds">
-        <button type="button" onClick={() => hold({ paused: !paused })}>{paused ? say("Resume", "继续") : say("Pause", "暂停")}</button>
-        <button type="button" disabled={!paused} onClick={() => hold({ steps: 1 })}>{say("Step", "单步")}</button>
-        <button type="button" onClick={() => hold({ at: at === picked ? "" : picked })}>{at === picked ? say("Remove breakpoint:", "移除断点：") : say("Set breakpoint:", "设置断点：")} {title(picked)}</button>
+        <Action run={hold({ paused: !paused })} failed={setTrouble}>{paused ? say("Resume", "继续") : say("Pause", "暂停")}</Action>
+        <Action disabled={!paused} run={hold({ steps: 1 })} failed={setTrouble}>{say("Step", "单步")}</Action>
+        <Action run={hold({ at: at === picked ? "" : picked })} failed={setTrouble}>{at === picked ? say("Remove breakpoint:", "移除断点：") : say("Set breakpoint:", "设置断点：")} {title(picked)}</Action>
       </p>
       <Trouble why={trouble} />
     </>
@@ -91,7 +91,7 @@ export function Live({ place, chart, words, picked, title, onSeen, go }: { place
   const [film, lost] = useFilm(place.base, of), may = place.about.may?.includes("read") ?? false;
   useEffect(() => {
     if (of) onSeen({ running: new Set(film?.is.in ?? of.in) });
-    else if (all) onSeen({ counts: all.in, ...(all.runs ? { reached: new Set(all.reached) } : {}) });
+    else if (all) onSeen({ counts: all.in, ...(all.runs && all.silent.length === 0 ? { reached: new Set(all.reached) } : {}) });
   }, [of, film, all]);
   useEffect(() => () => onSeen({}), []);
   const search = async (e: Event): Promise<void> => {
@@ -122,7 +122,7 @@ export function Live({ place, chart, words, picked, title, onSeen, go }: { place
   return (
     <div class="live">
       <Trouble why={trouble} />
-      {all && <p><b>{count(all.runs)}</b> {all.runs === 1 ? say("run", "个实例") : say("runs", "个实例")}{all.held > 0 && <span class="bad">, {count(all.held)} {say("stalled in a removed box", "个已停滞：所在节点已被删除")}</span>}</p>}
+      {all && <p>{all.silent.length > 0 && say("At least ", "至少 ")}<b>{count(all.runs)}</b> {all.runs === 1 ? say("run", "个实例") : say("runs", "个实例")}{all.held > 0 && <span class="bad">, {count(all.held)} {say("stalled in a removed box", "个已停滞：所在节点已被删除")}</span>}</p>}
       {(all?.silent.length ?? 0) > 0 && <p class="bad">{say("No response from", "以下服务器节点无响应：")} {all!.silent.join(", ")}</p>}
       <p class="help">{say("Each box shows how many runs are in it now. No run has reached a dimmed box since you opened this tab.", "数字表示当前位于该节点的实例数；变淡的节点自打开此页以来未被执行。")}</p>
       {may ? <>

@@ -110,7 +110,8 @@ function Editor({ place, doc, go }: { place: Place; doc: Doc; go: (name: string,
     if (doc.began) walk(doc.began.root, (b) => { if (!here.has(b.id) && !chart.moved?.[b.id]) gone.push(b.id); });
     if (!gone.length) return "";
     const census = await get<Census>(`${place.base}runs?chart=${encodeURIComponent(doc.name)}`).catch(() => undefined), old = doc.began!.root; // a new chart has none
-    return gone.filter((id) => census?.in[id]).map((id) => `${words.title(find(old, id)!)} (${id}): ${census!.in[id]}`).join(", ");
+    const runsIn = (id: string): number | string | undefined => census?.in[id] || (census?.silent.length === 0 ? undefined : say("unknown", "未知"));
+    return gone.filter(runsIn).map((id) => `${words.title(find(old, id)!)} (${id}): ${runsIn(id)}`).join(", ");
   };
   const save = async (): Promise<void> => {
     if (!doc.changed && !stale) return;
@@ -239,6 +240,10 @@ function Editor({ place, doc, go }: { place: Place; doc: Doc; go: (name: string,
           {doc.changed && doc.began && tool("⟲", say("Discard draft", "放弃草稿"), "", () => { if (confirm(say("Discard all unsaved changes?", "放弃所有修改？"))) store.drop(doc); })}
           <button type="button" class="save" disabled={(!doc.changed && !stale) || (mayChange && mistakes.length > 0)} title="Ctrl+S" onClick={() => void save()}>{mayChange ? say("Save", "保存") : say("Download", "下载")}</button>
         </div>
+        {!mayChange && <p class="note read-only">{store.listing!.dir
+          ? say("Saving a chart requires the permission change. You can simulate a draft, and download it.", "保存流程图需要 change 权限。你可以模拟并下载草稿。")
+          : say("This server has no folder for charts, so a draft can be simulated and downloaded, but not saved or applied. Start the server with such a folder (flow.Config.Dir).",
+            "此服务器没有流程图目录，草稿只能模拟和下载，无法保存或应用。请在启动服务器时指定该目录（flow.Config.Dir）。")}</p>}
         {doc.behind && <p class="note" role="status">{say("Another user has saved this chart in the meantime. Saving merges both changes.", "其他人已保存过此流程图。保存时会与之合并。")}</p>}
         {stale && <p class="note" role="status">{say("A version from another server node has changed the same boxes. Review them and save again:", "从其他服务器应用的版本也修改了这些节点。请检查后再次保存：")} {stale.map(title).join(", ")}</p>}
         {told && <p class="note" role="status">{told}</p>}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 import type { JSX } from "preact";
+import { useState } from "preact/hooks";
 import { post } from "../kit/desk";
 import { actorList, ago } from "../kit/format";
 import { Trouble, useWatched, type Place, type Plan } from "../kit/screen";
@@ -17,24 +18,43 @@ const acts: Record<string, () => string> = {
   apply: () => say("applied", "已应用"), undo: () => say("rolled back", "已回滚"), halt: () => say("rolled back automatically", "已自动回滚"), everywhere: () => say("active on all nodes", "已全量生效"),
 };
 
+/** The choices of the dialog Apply, as typed. */
+interface Audience { to: string; percent: string; testers: string }
+
+/** Shows the share and the testers only for the rollout that uses them. It keeps the choices in `into`. */
+function AudienceFields({ into }: { into: Audience }): JSX.Element {
+  const [now, setNow] = useState({ ...into });
+  const change = (part: Partial<Audience>): void => setNow({ ...Object.assign(into, part) });
+  return (
+    <>
+      <label>{say("Rollout", "发布方式")}<select value={now.to} onChange={(e) => change({ to: e.currentTarget.value })}>
+        <option value="first">{say("Canary: one server node, then the others", "灰度：先一个服务器节点，再逐步全量")}</option>
+        <option value="share">{say("Canary: a share of the actors, and testers", "灰度：部分 actor 和测试账号")}</option>
+        <option value="all">{say("All server nodes at once", "立即全量")}</option></select></label>
+      {now.to === "share" && <>
+        <label>{say("Canary share in %", "灰度比例（%）")}<small>{say("0 for the testers alone", "填 0 则仅限测试账号")}</small>
+          <input name="percent" type="number" min="0" max="100" step="any" value={now.percent} onInput={(e) => change({ percent: e.currentTarget.value })} /></label>
+        <label>{say("Testers", "测试账号")}
+          <input name="testers" placeholder="player/42, zone/1" autocomplete="off" value={now.testers} onInput={(e) => change({ testers: e.currentTarget.value })} /></label>
+      </>}
+    </>
+  );
+}
+
 /** What runs in the cluster, and the way there and back. */
 export function Versions({ place, ask, mayChange, reload }: { place: Place; ask: (plan: Plan) => void; mayChange: boolean; reload: () => Promise<void> }): JSX.Element {
   const [now, trouble] = useWatched<Applied>(place, "applied", 1500), may = place.about.may?.includes("operate") ?? false;
   if (!now) return <Trouble why={trouble} />;
   const apply = (): void => {
-    const q = { files: now.files, to: "first", share: 0.1, only: [] as string[] };
+    const audience = { to: "first", percent: "10", testers: "" };
     ask({
       title: say("Apply the saved charts", "应用已保存的流程图"), button: say("Apply", "应用"),
-      children: <>
-        <p>{say("Changed:", "已修改：")} {now.differ.join(", ")}</p>
-        <label>{say("Rollout", "发布方式")}<select onChange={(e) => { q.to = e.currentTarget.value; }}>
-          <option value="first">{say("Canary: one server node, then the others", "灰度：先一个服务器节点，再逐步全量")}</option>
-          <option value="share">{say("Canary: a share of the actors, and testers", "灰度：部分 actor 和测试账号")}</option>
-          <option value="all">{say("All server nodes at once", "立即全量")}</option></select></label>
-        <label>{say("Canary share in %", "灰度比例（%）")}<input inputMode="decimal" defaultValue="10" onInput={(e) => { q.share = Number(e.currentTarget.value) / 100; }} /></label>
-        <label>{say("Testers", "测试账号")}<input placeholder="player/42, zone/1" autocomplete="off" onInput={(e) => { q.only = actorList(e.currentTarget.value); }} /></label>
-      </>,
-      run: async (why) => { await post(`${place.base}apply`, { ...q, why }); await reload(); },
+      children: <><p>{say("Changed:", "已修改：")} {now.differ.join(", ")}</p><AudienceFields into={audience} /></>,
+      run: async (why) => {
+        const actors = audience.to === "share" ? { share: Number(audience.percent) / 100, only: actorList(audience.testers) } : {};
+        await post(`${place.base}apply`, { files: now.files, to: audience.to, ...actors, why });
+        await reload();
+      },
     });
   };
   const last = now.acts?.find((a) => a.do !== "everywhere");

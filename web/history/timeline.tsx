@@ -2,6 +2,7 @@
 
 import type { JSX, TargetedEvent } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
+import { useKept } from "../kit/address";
 import { quoted } from "../kit/ask";
 import { ACTED, get, post } from "../kit/desk";
 import { instant, moment, zone } from "../kit/format";
@@ -46,7 +47,7 @@ function Past({ of, at, place, close }: { of: string; at: string; place: Place; 
 
 /** The history of an actor. It shows nothing for an actor without entries. */
 export function Timeline({ of, place }: { of: string; place: Place }): JSX.Element | null {
-  const [filter, setFilter] = useState({ field: "", text: "", since: "", until: "" }), [round, setRound] = useState(0), [at, setAt] = useState("");
+  const [filter, setFilter] = useKept("history", { field: "", text: "", since: "", until: "" }), [round, setRound] = useState(0), [at, setAt] = useState("");
   const params = { ref: of, field: filter.field, text: filter.text, since: instant(filter.since), until: instant(filter.until) };
   const [first, trouble] = useFetched<Page>(address(place, "entries", params), round);
   const [longer, setLonger] = useState<{ first: Page; page: Page }>(), [failed, setFailed] = useState<Error>();
@@ -65,7 +66,7 @@ export function Timeline({ of, place }: { of: string; place: Place }): JSX.Eleme
   useEffect(() => setFollow(0), [longer]); // reading again would drop the earlier entries
   const page = longer?.first === first ? longer?.page : first;
   for (const e of page?.entries ?? []) for (const c of e.changes ?? []) fields.current.add(c.path.split("[")[0] ?? "");
-  seen.current ||= (page?.entries.length ?? 0) > 0;
+  seen.current ||= (page?.entries.length ?? 0) > 0 || Object.values(filter).some(Boolean);
   if (!seen.current) return <Trouble why={trouble} />;
 
   const earlier = (): void => {
@@ -78,7 +79,8 @@ export function Timeline({ of, place }: { of: string; place: Place }): JSX.Eleme
     title: `${t("erase")}: ${t("history")} ${of}`, button: t("erase"), danger: true, children: <><p><Ref of={of} place={place} /></p><p>{t("eraseNote")}</p></>,
     type: of, command: () => `troupe history ${quoted(of)} -erase`,
     run: async (why) => {
-      await post(`${place.base}erase`, { ref: of, why });
+      const { entries } = await post<{ entries: number }>(`${place.base}erase`, { ref: of, why });
+      if (entries === 0) throw new Error(t("nothingErased"));
       setAt("");
       setRound(round + 1);
     },

@@ -7,6 +7,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { ArgumentInput } from "../kit/argument";
 import { quoted } from "../kit/ask";
 import { get, post } from "../kit/desk";
+import { usePending } from "../kit/pending";
 import { Panel, Ref, Table, Trouble, type Place, type Plan } from "../kit/screen";
 import { t } from "./words";
 
@@ -80,40 +81,32 @@ function Inputs({ step, place, tried }: { step: Step; place: Place; tried: (resu
     args: step.args.map(() => ""), target: targets[0] as Target, list: "" as string | File,
     filters: [{ field: step.fields[0] ?? "", op: "=", value: "" }],
   });
-  const [busy, setBusy] = useState(false), [failure, setFailure] = useState<Error>();
+  const { pending, failure, start } = usePending();
   const { args, target, list, filters } = draft;
   const change = (part: Partial<typeof draft>): void => {
     setDraft({ ...draft, ...part });
     tried();
   };
-  const run = async (e: Event): Promise<void> => {
-    e.preventDefault();
-    setBusy(true);
-    setFailure(undefined);
+  const run = async (): Promise<void> => {
     tried();
-    try {
-      const where = filters.map((f) => `${f.field}${f.op}${/^[=!<>]/.test(f.value) ? " " : ""}${f.value}`);
-      const content: Content = { kind: step.kind, step: step.step, args };
-      const words = [step.kind, step.step, ...args.map((a, i) => (step.args[i]?.secret ? "SECRET" : a))];
-      if (target === "where") {
-        content.where = where;
-        words.push(...where.flatMap((f) => ["-where", f]));
-      } else if (target === "list") {
-        content.list = await base64(new Blob([typeof list === "string" ? `\ufeff${list}` : list]));
-        words.push("-only", typeof list === "string" ? "FILE" : list.name);
-      } else {
-        content.all = true;
-        words.push("-all");
-      }
-      tried({ content, words, trial: await post<Trial>(`${place.base}try`, content) });
-    } catch (error) {
-      setFailure(error instanceof Error ? error : new Error(String(error)));
+    const where = filters.map((f) => `${f.field}${f.op}${/^[=!<>]/.test(f.value) ? " " : ""}${f.value}`);
+    const content: Content = { kind: step.kind, step: step.step, args };
+    const words = [step.kind, step.step, ...args.map((a, i) => (step.args[i]?.secret ? "SECRET" : a))];
+    if (target === "where") {
+      content.where = where;
+      words.push(...where.flatMap((f) => ["-where", f]));
+    } else if (target === "list") {
+      content.list = await base64(new Blob([typeof list === "string" ? `\ufeff${list}` : list]));
+      words.push("-only", typeof list === "string" ? "FILE" : list.name);
+    } else {
+      content.all = true;
+      words.push("-all");
     }
-    setBusy(false);
+    tried({ content, words, trial: await post<Trial>(`${place.base}try`, content) });
   };
   return (
-    <form onSubmit={(e) => void run(e)}>
-      <fieldset disabled={busy}>
+    <form onSubmit={(e) => { e.preventDefault(); start(run); }}>
+      <fieldset disabled={pending}>
         <div class="line">
           {step.args.map((a, i) => (
             <label key={a.name}>{a.name} <small>{a.type}</small>
@@ -126,7 +119,7 @@ function Inputs({ step, place, tried }: { step: Step; place: Place; tried: (resu
         </div>
         {target === "where" && <Filters fields={step.fields} filters={filters} set={(all) => change({ filters: all })} />}
         {target === "list" && <List list={list} set={(chosen) => change({ list: chosen })} />}
-        <p class="line file"><button>{t(busy ? "trying" : "try")}</button><small>{t("tryNote")}</small></p>
+        <p class="line file"><button>{t(pending ? "trying" : "try")}</button><small>{t("tryNote")}</small></p>
       </fieldset>
       <Trouble why={failure} />
     </form>

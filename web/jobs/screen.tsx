@@ -5,7 +5,7 @@ import { useState } from "preact/hooks";
 import { quoted } from "../kit/ask";
 import { post } from "../kit/desk";
 import { ago, span } from "../kit/format";
-import { Panel, Ref, screen, Table, Trouble, useAsk, useWatched, type Place, type Plan } from "../kit/screen";
+import { None, Panel, Ref, screen, Table, Trouble, useAsk, useWatched, type Place, type Plan } from "../kit/screen";
 import { styled } from "../kit/styled";
 import { say } from "../kit/text";
 import { NewJob } from "./form";
@@ -96,7 +96,7 @@ function Jobs({ place }: { place: Place }): JSX.Element {
       {dialog}
       <Trouble why={trouble} />
       <Panel title={t("open")}>
-        {open.length ? open.map((job) => <OpenJob key={job.name} job={job} place={place} ask={ask} />) : <p class="empty">{t("noOpen")}</p>}
+        {open.length ? open.map((job) => <OpenJob key={job.name} job={job} place={place} ask={ask} />) : <None unless={trouble}>{t("noOpen")}</None>}
       </Panel>
       <NewJob place={place} ask={ask} />
       <Panel title={t("ended")}>

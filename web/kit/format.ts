@@ -26,6 +26,9 @@ export function count(n: number): string {
   return `${round(n / 1e6)}M`;
 }
 
+/** A fraction as "12%" or "<1%". */
+export const percent = (share: number): string => (share > 0 && share < 0.01 ? "<1%" : `${(100 * share).toFixed(0)}%`);
+
 export function bytes(n: number): string {
   if (n < 1 << 10) return `${n} B`;
   if (n < 1 << 20) return `${round(n / 1024)} KB`;

@@ -3,7 +3,7 @@
 import { render, type ComponentChildren, type ComponentType, type JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { Ask, type Plan } from "./ask";
-import { watch, type About } from "./desk";
+import { get, post, watch, type About } from "./desk";
 import { useName } from "./names";
 import type { Slots } from "./slots";
 import { say, speak, type Lang } from "./text";
@@ -35,19 +35,20 @@ export function screen(Screen: ComponentType<{ place: Place }>): Mount {
   };
 }
 
-/** The value that `address` answers, asked for again while somebody looks, and why there is none. */
-export function useWatched<T>(place: Pick<Place, "base">, address: string, every = 1000): [value: T | undefined, trouble: Error | undefined] {
-  const [state, setState] = useState<{ of: string; value?: T; trouble?: Error }>({ of: address });
+/** The value that `address` answers, asked for again while somebody looks, and why there is none. With a `body`, the request is a POST. */
+export function useWatched<T>(place: Pick<Place, "base">, address: string, every = 1000, body?: object): [value: T | undefined, trouble: Error | undefined] {
+  const request = JSON.stringify([address, body]);
+  const [state, setState] = useState<{ of: string; value?: T; trouble?: Error }>({ of: request });
   useEffect(() => {
-    setState({ of: address });
-    return watch<T>(
-      place.base + address,
-      (value) => setState({ of: address, value }),
+    setState({ of: request });
+    return watch(
+      (signal) => (body ? post<T>(place.base + address, body, signal) : get<T>(place.base + address, signal)),
+      (value) => setState({ of: request, value }),
       (trouble) => setState((old) => ({ ...old, trouble })),
       every,
     );
-  }, [place.base, address, every]);
-  return state.of === address ? [state.value, state.trouble] : [undefined, undefined];
+  }, [place.base, request, every]);
+  return state.of === request ? [state.value, state.trouble] : [undefined, undefined];
 }
 
 /** Opens the dialogue before an act. The result is the dialogue to be drawn, and the function that opens it. */
@@ -64,6 +65,11 @@ export const Sign = (): JSX.Element => (
 /** Why there is nothing to see; nothing if there is no reason. */
 export const Trouble = ({ why }: { why: Error | undefined }): JSX.Element | null =>
   why ? <p class="trouble" role="alert"><Sign /><span>{why.message}</span></p> : null;
+
+/** Says that a list is empty. If a source of the list has failed, `unless` is truthy, and the text is "unknown" instead. */
+export const None = ({ unless, children }: { unless: unknown; children: ComponentChildren }): JSX.Element => (
+  <p class="empty">{unless ? say("Unknown: some of the data cannot be read now.", "未知：部分数据目前无法读取。") : children}</p>
+);
 
 /** The reference of an actor. With a console, it is a link and follows the display name. */
 export function Ref({ of, place }: { of: string; place: Pick<Place, "actor"> }): JSX.Element {

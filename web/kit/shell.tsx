@@ -5,6 +5,7 @@
 import { render, type JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import "./kit.css";
+import { decoded } from "./address";
 import { get, type About } from "./desk";
 import { useLook } from "./look";
 import { Trouble, type Mount } from "./screen";
@@ -17,11 +18,11 @@ const titles = await get<{ en: string; zh: string }>("screen.json").catch(() => 
 function Shell(): JSX.Element {
   const { theme, lang, turn, translate } = useLook();
   const [about, setAbout] = useState<About>(), [trouble, setTrouble] = useState<Error>();
-  const [path, setPath] = useState(() => decodeURIComponent(location.hash.slice(2)));
+  const [path, setPath] = useState(() => decoded(location.hash.slice(2)));
   const main = useRef<HTMLElement>(null);
   useEffect(() => {
     get<About>("../desk.json").then(setAbout, setTrouble);
-    const moved = (): void => setPath(decodeURIComponent(location.hash.slice(2)));
+    const moved = (): void => setPath(decoded(location.hash.slice(2)));
     addEventListener("hashchange", moved);
     return () => removeEventListener("hashchange", moved);
   }, []);

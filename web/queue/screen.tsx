@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import { post } from "../kit/desk";
 import { ago, count } from "../kit/format";
-import { Panel, Ref, screen, Table, Trouble, useAsk, useWatched, type Place } from "../kit/screen";
+import { None, Panel, Ref, screen, Table, Trouble, useAsk, useWatched, type Place } from "../kit/screen";
 import { words } from "../kit/text";
 
 interface Overview {
@@ -13,6 +13,7 @@ interface Overview {
   partitions?: number;
   servers: { name: string; current: boolean }[] | null;
   waiting: number;
+  partial?: boolean;
   parked?: number;
   oldest?: string;
   dead: number;
@@ -38,7 +39,7 @@ const t = words(
     late: "Delayed receivers", slow: "slow, or has a backlog", dead: "Dead letters", nobody: "No dead letters.", more: "the first 100 of",
     actor: "Actor", since: "For", tries: "Tries", why: "Last error", letter: "Message", from: "From", reason: "Reason", age: "Age", invalid: "no receiver",
     again: "Retry", away: "Discard", againNote: "The message is sent once more, as a new message.", awayNote: "The message is deleted permanently.",
-    unchanged: "Nothing was changed: the message was already retried or discarded.",
+    unknown: "The number of pending messages is unknown.", atLeast: "At least", done: "Done:",
   },
   {
     letters: "消息", waiting: "等待中", parked: "已暂存", oldest: "最早一条已等待", reader: "读取节点", partitions: "个分区", none: "所有消息均已送达。",
@@ -46,9 +47,17 @@ const t = words(
     late: "消息在等待的 actor", slow: "较慢，或同时消息过多", dead: "死信", nobody: "没有死信。", more: "仅显示前 100 条，共",
     actor: "Actor", since: "已等待", tries: "次数", why: "最近的错误", letter: "消息", from: "来自", reason: "原因", age: "时间", invalid: "无接收者",
     again: "重新发送", away: "丢弃", againNote: "消息将作为新消息发送一次。", awayNote: "将永久删除。",
-    unchanged: "未做任何更改：该消息已被重新发送或丢弃。",
+    unknown: "等待中的消息数未知。", atLeast: "至少", done: "已完成：",
   },
 );
+
+/** `isStale` means that the last request has failed. */
+function pendingText({ waiting, partial, parked, oldest }: Overview, isStale: boolean): string {
+  if (isStale || (partial && waiting === 0)) return t("unknown");
+  if (waiting === 0) return t("none");
+  const number = partial ? `${t("atLeast")} ${count(waiting)}` : count(waiting);
+  return `${number} ${t("waiting")}${parked ? ` (${count(parked)} ${t("parked")})` : ""}${oldest ? `, ${t("oldest")} ${ago(oldest)}` : ""}`;
+}
 
 function Queue({ place }: { place: Place }): JSX.Element {
   const [state, trouble] = useWatched<Overview>(place, "overview");
@@ -58,7 +67,7 @@ function Queue({ place }: { place: Place }): JSX.Element {
       <Trouble why={trouble ?? (state?.trouble ? new Error(state.trouble) : undefined)} />
       {state && (
         <Panel title={t("letters")} note={state.reader && `${(state.partitions ?? 1) > 1 ? `${state.partitions} ${t("partitions")} · ` : ""}${t("reader")} ${state.reader}`}>
-          <p>{state.waiting === 0 ? t("none") : `${count(state.waiting)} ${t("waiting")}${state.parked ? ` (${count(state.parked)} ${t("parked")})` : ""}${state.oldest ? `, ${t("oldest")} ${ago(state.oldest)}` : ""}`}</p>
+          <p>{pendingText(state, !!trouble)}</p>
           {(state.servers?.length ?? 0) > 1 && (
             <p>{t("servers")} {state.servers!.map((s, i) => <>{i > 0 && ", "}{s.current ? s.name : <span class="bad">{s.name} ({t("behind")})</span>}</>)}</p>
           )}
@@ -68,32 +77,33 @@ function Queue({ place }: { place: Place }): JSX.Element {
         <Panel title={t("late")}>
           <Table head={[t("actor"), `#${t("since")}`, `#${t("tries")}`, t("why")]}>
             {state!.troubles!.map((a) => (
-              <tr key={a.actor}><td><Ref of={a.actor} place={place} /></td><td class="n">{ago(a.since)}</td><td class="n">{a.tries}</td><td>{a.reason || t("slow")}</td></tr>
+              <tr key={a.actor}><td><Ref of={a.actor} place={place} /></td><td class="n">{ago(a.since)}</td><td class="n">{a.tries || "–"}</td><td>{a.reason || t("slow")}</td></tr>
             ))}
           </Table>
         </Panel>
       )}
-      {state && mayRead && <Letters place={place} total={state.dead} />}
+      {state && mayRead && <Letters place={place} total={state.ready && !trouble ? state.dead : undefined} />}
     </>
   );
 }
 
-function Letters({ place, total }: { place: Place; total: number }): JSX.Element {
+/** `total` is undefined while the queue cannot be read. */
+function Letters({ place, total }: { place: Place; total: number | undefined }): JSX.Element {
   const [dead, trouble] = useWatched<Dead[]>(place, "dead", 2000);
   const [dialogue, ask] = useAsk(place.about);
   const mayChange = place.about.may?.includes("change") ?? false;
   const act = (l: Dead, what: "again" | "away") => ask({
     title: `${t(what)}: ${l.actor} ${l.method}`, button: t(what), danger: what === "away", children: <p>{t(what === "again" ? "againNote" : "awayNote")}</p>,
     run: async (why) => {
-      const { unchanged } = await post<{ unchanged?: boolean }>(place.base + what, { number: l.number, why });
-      if (unchanged) throw new Error(t("unchanged"));
+      await post(place.base + what, { number: l.number, why });
+      return `${t("done")} ${t(what)}`;
     },
   });
   return (
-    <Panel title={t("dead")} note={total > 100 ? `${t("more")} ${count(total)}` : ""}>
+    <Panel title={t("dead")} note={total && total > 100 ? `${t("more")} ${count(total)}` : ""}>
       {dialogue}
       <Trouble why={trouble} />
-      {dead?.length === 0 && <p>{t("nobody")}</p>}
+      {(dead ? dead.length === 0 : total === undefined) && <None unless={trouble ?? total !== 0}>{t("nobody")}</None>}
       {(dead?.length ?? 0) > 0 && (
         <Table head={[t("letter"), t("from"), t("reason"), `#${t("tries")}`, `#${t("age")}`, ""]}>
           {dead!.map((l) => (

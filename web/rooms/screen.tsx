@@ -3,9 +3,9 @@
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { quoted } from "../kit/ask";
-import { post } from "../kit/desk";
-import { clock, moment, zone } from "../kit/format";
-import { Panel, screen, Table, Trouble, useAsk, useWatched, type Place } from "../kit/screen";
+import { get, post } from "../kit/desk";
+import { clock, count, moment, percent, zone } from "../kit/format";
+import { None, Panel, Ref, screen, Table, Trouble, useAsk, useWatched, type Place } from "../kit/screen";
 import { styled } from "../kit/styled";
 import "./rooms.css";
 import { t } from "./words";
@@ -15,9 +15,35 @@ const ROWS = 50, STATES = ["running", "resting", "paused", "ended", "aborted"] a
 interface Seat { seat: number; player: string; name: string; status: 0 | 1 | 2; unpaid: boolean; held: boolean; stake: number }
 interface Sums { won: string; paid: string }
 interface Account extends Sums { kind: string; mode: string }
-interface Room { ref: string; mode: string; label: string; state: (typeof STATES)[number]; opened: string; cause?: string; seats: Seat[]; house: Sums }
+interface Room { ref: string; mode: string; label: string; state: (typeof STATES)[number]; node?: string; players: number; opened: string; cause?: string; seats: Seat[]; house: Sums }
 interface Page { rooms: Room[]; next: string; omitted?: string }
-type Query = Record<"text" | "state" | "after", string>;
+type Query = Record<"text" | "state" | "order" | "after", string>;
+
+/** Busy in console/picture.go. */
+interface Busy { ref: string; share: number; rate: number; load: number }
+
+/** The busiest actors, the busiest first, and the nodes that have reported them. */
+interface Loads { busy: Busy[]; nodes: string[] }
+
+/** Without the console's response, no node has reported, and the list shows each load as unknown. */
+async function readLoads(place: Place): Promise<Loads> {
+  type Cluster = { nodes: { name: string; busy: Busy[] }[] };
+  const cluster = place.about.console ? await get<Cluster>(`${place.base}../api/cluster?history=0`).catch(() => undefined) : undefined;
+  const nodes = cluster?.nodes ?? [];
+  return { busy: nodes.flatMap((n) => n.busy).filter((b) => b.load > 0).sort((a, b) => b.load - a.load), nodes: nodes.map((n) => n.name) };
+}
+
+function loadText(room: Room, loads: Loads | undefined): string {
+  const busy = loads?.busy.find((b) => b.ref === room.ref);
+  if (busy) return `${count(busy.rate)}/s · ${percent(busy.share)}`;
+  return room.node && !loads?.nodes.includes(room.node) ? t("unknown") : "–";
+}
+
+async function findRooms(place: Place, { order, ...filter }: Query): Promise<{ page: Page; loads: Loads }> {
+  const loads = await readLoads(place);
+  const leading = order === "load" ? loads.busy.slice(0, ROWS).map((b) => b.ref) : [];
+  return { loads, page: await post<Page>(`${place.base}list`, { ...filter, ranked: order !== "", busy: leading }) };
+}
 
 /** The most players in a row of the list. The room's own page has all. */
 const LISTED_PLAYERS = 6;
@@ -25,10 +51,13 @@ const LISTED_PLAYERS = 6;
 const Link = ({ to, place }: { to: string; place: Place }): JSX.Element =>
   place.actor(to) ? <a class="ref" href={place.actor(to)}>{to}</a> : <code>{to}</code>;
 
-/** Unlike the kit's Ref, this shows the name that the other players of the room see. */
-const Player = ({ of, place }: { of: Seat; place: Place }): JSX.Element => <><bdi class="player">{of.name}</bdi> <Link to={of.player} place={place} /></>;
+/** Unlike the kit's Ref, this shows the name that the other players of the room see, if the seat has one. */
+const Player = ({ of, place }: { of: Seat; place: Place }): JSX.Element =>
+  of.name ? <><bdi class="player">{of.name}</bdi> <Link to={of.player} place={place} /></> : <Ref of={of.player} place={place} />;
 
 const State = ({ of }: { of: Room }): JSX.Element => <span class={of.state === "paused" ? "bad" : ""}>{t(of.state)}</span>;
+
+const hasLeft = (seat: Seat): boolean => STATUSES[seat.status] === "gone";
 
 function statusOf(seat: Seat): string {
   if (seat.held) return t("held");
@@ -43,32 +72,37 @@ function mayChange(room: Room, place: Place): boolean {
   return !isOver && Boolean(place.about.support || place.about.may?.includes("change"));
 }
 
-function Row({ room, place, abort }: { room: Room; place: Place; abort: () => void }): JSX.Element {
+function Row({ room, load, place, abort }: { room: Room; load: string; place: Place; abort: () => void }): JSX.Element {
+  const listed = room.seats.toSorted((a, b) => Number(hasLeft(a)) - Number(hasLeft(b))).slice(0, LISTED_PLAYERS);
   return (
     <tr>
-      <td><Link to={room.ref} place={place} /><small><bdi>{room.mode}</bdi></small>{room.label && <small><bdi>{room.label}</bdi></small>}</td>
-      <td><State of={room} /></td>
+      <td><Ref of={room.ref} place={place} /><small><bdi>{room.mode}</bdi></small>{room.label && <small><bdi>{room.label}</bdi></small>}</td>
+      <td><State of={room} /><small>{room.node}</small></td>
       <td><ul>
-        {room.seats.slice(0, LISTED_PLAYERS).map((s, i) => <li key={i}><Player of={s} place={place} /> <small>{statusOf(s)}</small></li>)}
-        {room.seats.length > LISTED_PLAYERS && <li>+{room.seats.length - LISTED_PLAYERS}</li>}
+        {listed.map((s, i) => <li key={i}><Player of={s} place={place} /> <small>{statusOf(s)}</small></li>)}
+        {room.players > LISTED_PLAYERS && <li>+{room.players - LISTED_PLAYERS}</li>}
       </ul></td>
+      <td class="n load">{load}</td>
       <td>{moment(room.opened)}</td>
       <td class="n">{mayChange(room, place) && <button class="danger" onClick={abort}>{t("abort")}…</button>}</td>
     </tr>
   );
 }
 
-function Filter({ query, go }: { query: Query; go: (to: Query) => void }): JSX.Element {
+function Filter({ query, hasLoad, go }: { query: Query; hasLoad: boolean; go: (to: Query) => void }): JSX.Element {
   const [text, setText] = useState(query.text);
   const find = (e: Event): void => {
     e.preventDefault();
-    go({ text, state: query.state, after: "" });
+    go({ ...query, text, after: "" });
   };
   return (
     <form class="line" onSubmit={find}>
       <label>{t("text")}<input value={text} autocomplete="off" autocapitalize="none" onInput={(e) => setText(e.currentTarget.value)} /></label>
-      <label class="state">{t("state")}<select value={query.state} onChange={(e) => go({ text, state: e.currentTarget.value, after: "" })}>
+      <label class="state">{t("state")}<select value={query.state} onChange={(e) => go({ ...query, text, state: e.currentTarget.value, after: "" })}>
         <option value="">{t("all")}</option>{STATES.map((s) => <option key={s} value={s}>{t(s)}</option>)}
+      </select></label>
+      <label class="state">{t("order")}<select value={query.order} onChange={(e) => go({ ...query, text, order: e.currentTarget.value, after: "" })}>
+        <option value="">{t("byKey")}</option>{hasLoad && <option value="load">{t("byLoad")}</option>}<option value="players">{t("byPlayers")}</option>
       </select></label>
       <button>{t("find")}</button>
     </form>
@@ -94,12 +128,12 @@ function House({ place }: { place: Place }): JSX.Element {
 /** The list does not poll, because a search can read all rooms. */
 function List({ place }: { place: Place }): JSX.Element {
   const params = new URLSearchParams(place.path);
-  const query = { text: params.get("text") ?? "", state: params.get("state") ?? "", after: params.get("after") ?? "" };
-  const [{ page, trouble }, setResult] = useState<{ page?: Page; trouble?: Error }>({});
+  const query = { text: params.get("text") ?? "", state: params.get("state") ?? "", order: params.get("order") ?? "", after: params.get("after") ?? "" };
+  const [{ page, loads, trouble }, setResult] = useState<{ page?: Page; loads?: Loads; trouble?: Error }>({});
   const [asked, setAsked] = useState(Date.now), [dialog, ask] = useAsk(place.about);
   useEffect(() => {
     let current = true;
-    post<Page>(`${place.base}list`, query).then((found) => current && setResult({ page: found }), (why: Error) => current && setResult({ trouble: why }));
+    findRooms(place, query).then((found) => current && setResult(found), (why: Error) => current && setResult({ trouble: why }));
     return () => { current = false; };
   }, [place.path, asked]);
   const go = (to: Query): void => {
@@ -116,15 +150,16 @@ function List({ place }: { place: Place }): JSX.Element {
   });
   return (
     <div class="rooms list">
-      {dialog}<Filter query={query} go={go} />
+      {dialog}<Filter query={query} hasLoad={place.about.console} go={go} />
       <Trouble why={page?.omitted ? new Error(page.omitted) : trouble} />
       {!page && !trouble && <p class="empty">{t("loading")}</p>}
       {page && <Panel title={t("rooms")} note={`${t("asOf")} ${clock(asked, true)} ${zone()}`}>
-        {page.rooms.length > 0 && <Table head={[t("room"), t("state"), t("players"), t("opened"), ""]}>
-          {page.rooms.map((room) => <Row key={room.ref} room={room} place={place} abort={() => abort(room)} />)}
+        {page.rooms.length > 0 && <Table head={[t("room"), t("state"), t("players"), `#${t("load")}`, t("opened"), ""]}>
+          {page.rooms.map((room) => <Row key={room.ref} room={room} load={loadText(room, loads)} place={place} abort={() => abort(room)} />)}
         </Table>}
-        {page.rooms.length === 0 && !page.next && <p class="empty">{t("noRooms")}</p>}
-        {page.rooms.length < ROWS && page.next && <p class="empty">{t("unfinished")}</p>}
+        {page.rooms.length > 0 && <p class="empty">{t("loadNote")}</p>}
+        {page.rooms.length === 0 && !page.next && <None unless={page.omitted}>{t("noRooms")}</None>}
+        {(page.rooms.length < ROWS || query.order) && page.next && <p class="empty">{t("unfinished")}</p>}
         {(query.after || page.next) && <p class="line pages">
           <button disabled={!query.after} onClick={() => go({ ...query, after: "" })}>{t("first")}</button>
           <button disabled={!page.next} onClick={() => go({ ...query, after: page.next })}>{t("next")}</button>
@@ -154,7 +189,7 @@ function RoomOf({ actor, place }: { actor: string; place: Place }): JSX.Element 
       <Table head={[t("seat"), t("player"), t("state"), ...(hasStakes ? [t("stake")] : []), ""]}>
         {room.seats.map((s, i) => <tr key={i}>
           <td>{s.seat}</td><td><Player of={s} place={place} /></td><td>{statusOf(s)}</td>{hasStakes && <td>{amount(s.stake)}</td>}
-          <td class="n">{mayRemove && STATUSES[s.status] !== "gone" && <button class="danger" onClick={() => remove(s)}>{t("remove")}…</button>}</td>
+          <td class="n">{mayRemove && !hasLeft(s) && <button class="danger" onClick={() => remove(s)}>{t("remove")}…</button>}</td>
         </tr>)}
       </Table>
     </Panel></div>

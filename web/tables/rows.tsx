@@ -7,7 +7,7 @@ import { Table, Trouble } from "../kit/screen";
 import { t } from "./words";
 
 /** rowPage in table/browse.go. */
-interface RowPage { columns: string[]; rows: string[][]; offset: number; limit: number; total: number }
+interface RowPage { columns: string[]; rows: string[][]; offset: number; limit: number; total: number; files: string[] }
 interface Query { table: string; search: string; offset: number }
 
 const TYPING_PAUSE = 200; // ms
@@ -43,6 +43,7 @@ export function Rows({ base, tables, version }: { base: string; tables: string[]
           </select>
         </label>
         <label>{t("search")}<input type="search" value={query.search} onInput={(e) => setQuery({ ...query, search: e.currentTarget.value, offset: 0 })} /></label>
+        {page?.files.map((name) => <a key={name} class="button" href={`${base}download?${new URLSearchParams({ name })}`} download={name}>{t("download")} {name}</a>)}
       </div>
       <Trouble why={failure} />
       {page?.total === 0 && <p class="empty">{t("noMatch")}</p>}

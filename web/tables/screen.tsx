@@ -5,6 +5,7 @@ import { useRef, useState } from "preact/hooks";
 import { quoted } from "../kit/ask";
 import { post } from "../kit/desk";
 import { actorList, ago } from "../kit/format";
+import { usePending } from "../kit/pending";
 import { Panel, screen, Table, Trouble, useAsk, useWatched, type Place, type Plan } from "../kit/screen";
 import { styled } from "../kit/styled";
 import { Changes, Problems, removedKeys, type Review, type TableReport } from "./report";
@@ -136,24 +137,18 @@ function State({ now }: { now: Status }): JSX.Element {
 function Tables({ place }: { place: Place }): JSX.Element {
   const [now, trouble] = useWatched<Status>(place, "status.json");
   const [dialog, ask] = useAsk(place.about);
-  const [draft, setDraft] = useState<Draft>(), [busy, setBusy] = useState(false), [failure, setFailure] = useState<Error>(), [message, setMessage] = useState("");
+  const [draft, setDraft] = useState<Draft>(), [message, setMessage] = useState("");
+  const { pending: busy, failure, start } = usePending();
   if (!now) return <Trouble why={trouble} />;
   const close = (text: string): void => {
     setDraft(undefined);
-    setFailure(undefined);
     setMessage(text);
   };
-  const check = async (change: Request | Promise<Request>): Promise<void> => {
+  const check = (change: Request | File[]): void => start(async () => {
     close("");
-    setBusy(true);
-    try {
-      const request = await change;
-      setDraft({ request, review: await post<Review>(`${place.base}check`, request) });
-    } catch (error) {
-      setFailure(error instanceof Error ? error : new Error(String(error)));
-    }
-    setBusy(false);
-  };
+    const request = Array.isArray(change) ? await uploadOf(change) : change;
+    setDraft({ request, review: await post<Review>(`${place.base}check`, request) });
+  });
   const may = place.about.may ?? [];
   return (
     <div class="game-tables">
@@ -167,18 +162,18 @@ function Tables({ place }: { place: Place }): JSX.Element {
         {now.unused && (
           <div class="unused" role="status">
             <p>{t(now.unused.certain ? "unused" : "maybeUnused")} <b>{now.unused.tables.join(", ")}</b></p>
-            {may.includes("read") && <button disabled={busy} onClick={() => void check({ builtIn: true })}>{t("reviewBuiltIn")}</button>}
+            {may.includes("read") && <button disabled={busy} onClick={() => check({ builtIn: true })}>{t("reviewBuiltIn")}</button>}
           </div>
         )}
         {may.includes("operate") && (now.trying || now.active) && (
           <p class="line decision">
-            {now.trying && <button disabled={busy} onClick={() => void check({})}>{t("widen")}</button>}
-            <button disabled={busy} onClick={() => void check({ undo: true })}>{t("undo")}</button>
+            {now.trying && <button disabled={busy} onClick={() => check({})}>{t("widen")}</button>}
+            <button disabled={busy} onClick={() => check({ undo: true })}>{t("undo")}</button>
           </p>
         )}
       </Panel>
       <Panel title={t("upload")}>
-        {may.includes("read") ? <Upload workbooks={now.workbooks} busy={busy} chosen={(files) => void check(uploadOf(files))} /> : <p class="empty">{t("noRead")}</p>}
+        {may.includes("read") ? <Upload workbooks={now.workbooks} busy={busy} chosen={check} /> : <p class="empty">{t("noRead")}</p>}
         <Trouble why={failure} />
         {message && <p class="empty" role="status">{message}</p>}
       </Panel>
@@ -186,7 +181,9 @@ function Tables({ place }: { place: Place }): JSX.Element {
       {draft && !draft.review.problems && (
         <Panel title={t(draft.request.undo ? "undoTitle" : "changes")} note={<>{draft.request.builtIn ? t("own") : Object.keys(draft.request.files ?? {}).join(", ")} <Version id={draft.review.version} /></>}>
           <Changes review={draft.review} />
-          <Decision draft={draft} set={now.set} place={place} ask={ask} close={close} />
+          {draft.review.version === now.active && !now.trying && !draft.request.undo && !draft.request.builtIn
+            ? <p class="empty">{t("alreadyActive")}</p>
+            : <Decision draft={draft} set={now.set} place={place} ask={ask} close={close} />}
         </Panel>
       )}
       <Panel title={t("activeRows")} note={now.trying && t("withoutCanary")}>

@@ -37,6 +37,20 @@ await withServer("../chaos/systemtest", ["./demo", "-http", "127.0.0.1:0", "-adm
     await page.fill("main form.line input", "");
     await page.waitForSelector(`.results tr:has-text("${guest.id}")`);
   });
+  await step("a new account appears, Back restores the search, and a guest cannot be signed out", async () => {
+    const { account: guest } = await (await post("/account/guest", {})).json();
+    await page.waitForSelector(`.results tr:has-text("${guest.id}")`);
+    await find(page, `Player ID: ${guest.id}`);
+    await page.click(".results tr:only-child a");
+    await page.waitForSelector(".more button:text-is('Ban…')", { state: "attached" });
+    assert.equal(await page.locator("button:text-is('Sign out…')").count(), 0);
+    await page.goBack();
+    await page.waitForSelector(`.results tr:only-child:has-text("${guest.id}")`);
+    assert.equal(await page.inputValue("main form.line input"), `Player ID: ${guest.id}`);
+    await page.fill("main form.line input", "");
+    const unban = await page.request.post(`${url}accounts/act`, { data: { do: "unban", id: guest.id } });
+    assert.match((await unban.json()).unchanged, /not banned/);
+  });
   await step("an empty list does not claim that the game has no accounts", async () => {
     await page.route("**/newest", (route) => route.fulfill({ json: { kind: "player", accounts: [] } }), { times: 1 });
     await page.reload();

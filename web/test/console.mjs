@@ -7,7 +7,8 @@
 // Without a url it starts console/examples/demo.
 
 import assert from "node:assert/strict";
-import { desktop, open, overflow, phone as phoneSize, shoot, step, withServer } from "./browser.mjs";
+import { choose, desktop, open, overflow, phone as phoneSize, shoot, step, withServer } from "./browser.mjs";
+import { look } from "./sizes.mjs";
 
 async function run(url, browser) {
   const desk = await open(browser, url, ".findings h1", { ...desktop, colorScheme: "dark" });
@@ -97,10 +98,65 @@ async function run(url, browser) {
     await desk.waitForFunction(() => document.querySelector("dialog .bad")?.textContent?.includes("want int64"));
     await desk.keyboard.press("Escape");
   });
+  await step("a refused edit shows the present value, and an edit of nothing is no success", async () => {
+    const grant = (gold) => desk.request.post(`${url}api/call`, { data: { ref: "player/2000", method: "Grant", args: [gold] } });
+    await grant("0");
+    const page = await open(browser, `${url}#/actor/player/2000`, ".fields", desktop);
+    await page.getByLabel("Edit Gold").click();
+    await page.fill("dialog input", "5");
+    await grant("12");
+    await page.click("dialog .main");
+    await page.waitForSelector("dialog label:has-text('500 →')");
+    await look(page, "console-stale-edit");
+    await page.fill("dialog input", "500");
+    await page.click("dialog .main");
+    await page.waitForSelector("dialog .bad:has-text('Nothing was changed')");
+    await page.close();
+  });
+  await step("an action runs once, whatever the clicks, and is confirmed", async () => {
+    const page = await open(browser, `${url}#/actor/zone%2F4`, ".technical", desktop), requests = [];
+    const held = Promise.withResolvers();
+    await page.route("**/api/act", async (route) => {
+      requests.push(route.request().postDataJSON());
+      await held.promise;
+      await route.continue();
+    });
+    await choose(page, "Move");
+    await page.locator("dialog .main").evaluate((button) => { button.click(); button.click(); });
+    await page.keyboard.press("Escape");
+    assert.ok(await page.isVisible("dialog"), "the dialog waits for the outcome");
+    held.resolve();
+    await page.waitForSelector("dialog", { state: "detached" });
+    assert.equal(requests.length, 1);
+    await page.waitForSelector(`.confirmation:text-is("Moved to ${requests[0].node}: zone/4")`);
+    await page.route("**/api/act", (route) => route.abort());
+    await choose(page, "Restart");
+    await page.click("dialog .main");
+    await page.waitForSelector("dialog .bad:has-text('The outcome is unknown')");
+    await page.close();
+  });
+  await step("a mistyped address shows an error", async () => {
+    for (const path of ["actor/100%", "page/100%"]) {
+      const page = await open(browser, `${url}#/${path}`, "main .trouble:has-text('100%')", desktop);
+      await page.close();
+    }
+  });
+  await step("a list without the data of a node is unknown, not empty", async () => {
+    const page = await open(browser, url, ".findings h1", desktop), silent = [{ node: "n3", why: "timeout" }];
+    for (const [screen, json] of Object.entries({ calls: { failed: [] }, faults: { faults: [] }, documents: { nodes: [], actors: [] } })) {
+      await page.route(`**/api/${screen}`, (route) => route.fulfill({ json: { ...json, silent } }));
+      await page.goto(`${url}#/${screen}`);
+      await page.waitForSelector(`.panel:has(h2:has-text("${screen}")) .empty:has-text("Unknown")`);
+    }
+    await page.close();
+  });
   await step("a stuck actor shows its stack trace", async () => {
     const stuck = await open(browser, url + "#/actor/zone%2F7", ".who .trouble", desktop);
-    await stuck.click(".buttons button:text-is('Stack trace')");
+    let traces = 0;
+    stuck.on("request", (request) => { traces += Number(request.url().includes("api/stack")); });
+    await stuck.dblclick(".buttons button:text-is('Stack trace')");
     await stuck.waitForSelector("pre.stack");
+    assert.equal(traces, 1);
     await stuck.waitForSelector(".who:has-text('does not respond')");
     await shoot(stuck, "console-stuck");
     // Requests for the messages of a stuck actor time out.
@@ -136,6 +192,18 @@ async function run(url, browser) {
     await desk.goto(url + "#/");
     await desk.waitForSelector(".chart:has-text('Players online') .legend:has-text('all nodes 1')");
     await shoot(desk, "console-charts");
+  });
+  await step("the sum of the players is unknown without the samples of a node", async () => {
+    const page = await open(browser, url, ".findings h1", desktop);
+    await page.route("**/api/cluster", async (route) => {
+      const cluster = await (await route.fetch()).json();
+      cluster.nodes[0].history = [];
+      await route.fulfill({ json: cluster });
+    });
+    await page.reload();
+    await page.waitForSelector(".chart:has-text('Players online') .legend:has-text('all nodes unknown')");
+    await page.unrouteAll({ behavior: "wait" });
+    await page.close();
   });
   await step("the menu of a phone shows all screens at once", async () => {
     await phone.click("nav > button");

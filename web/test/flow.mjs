@@ -11,6 +11,7 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { desktop, open, phone as phoneSize, shoot, step, withServer } from "./browser.mjs";
+import { look } from "./sizes.mjs";
 
 const dir = await mkdtemp(join(tmpdir(), "charts-"));
 
@@ -135,6 +136,22 @@ async function run(url, browser) {
     await page.click("dialog .main");
     await page.waitForFunction(() => document.querySelectorAll(".card").length === 9 && /not applied: monster\/common/.test(document.querySelector(".versions")?.textContent));
     await shoot(page, "flow-restored");
+  });
+  await step("a canary for testers alone is rolled back, also in the editor", async () => {
+    await page.click(".versions .main");
+    assert.equal(await page.locator("dialog input").count(), 0, "a rollout by nodes has no share and no testers");
+    await page.selectOption("dialog select", "share");
+    await page.fill("dialog [name=percent]", "0");
+    await page.fill("dialog [name=testers]", "player/42");
+    await look(page, "flow-canary");
+    await page.click("dialog .main");
+    await page.waitForSelector(".versions:has-text('Canary:')");
+    await page.click(".versions .line button:nth-child(2)");
+    await page.click("dialog .main");
+    await page.waitForFunction(() => document.querySelectorAll(".card").length === 8);
+    await page.click(".versions .restore");
+    await page.click("dialog .main");
+    await page.waitForFunction(() => document.querySelectorAll(".card").length === 9);
   });
   const busy = await open(browser, `${url}#/quest%2Fwolves`, ".card", desktop);
   await step("no key is lost while the browser draws no frame", async () => {

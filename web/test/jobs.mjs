@@ -110,6 +110,8 @@ async function run(url, browser) {
     await small.context().close();
   });
   await step("a job is resumed and canceled", async () => {
+    const pause = await page.request.post(`${admin}jobs/control`, { data: { do: "pause", name: "typo" } });
+    assert.match((await pause.json()).unchanged, /already paused/);
     await job("typo").getByRole("button", { name: "Resume" }).click();
     await confirm("Resume");
     await job("typo").getByText("Failed 20").waitFor();

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: MIT
 
-// The pages for state sync, the queue, hot fixes and tables in a real browser, served by the three
-// nodes of examples/mmo.
+// The console and the pages for state sync, the queue, hot fixes, tables and rooms in a real browser, served by
+// the three nodes of examples/mmo.
 //
 //	node test/screens.mjs [url]
 
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { desktop, open, overflow, phone, shoot, step, timeout, withServer } from "./browser.mjs";
+import { choose, desktop, open, overflow, phone, shoot, step, timeout, withServer } from "./browser.mjs";
+import { look } from "./sizes.mjs";
 
 /** Waits for the queue, which starts in the background after the server has printed its address. */
 async function queueReady(page, admin) {
@@ -75,6 +76,13 @@ async function run(url, browser) {
     await page.setViewportSize(size);
     await page.unrouteAll({ behavior: "wait" });
   });
+  await step("queue: a count that cannot be read is unknown", async () => {
+    await page.route("**/queue/overview", (route) => route.fulfill({ json: { ready: false, trouble: "no leader", reader: "", waiting: 0, partial: true, dead: 0 } }));
+    await page.waitForSelector("text=The number of pending messages is unknown.");
+    await page.waitForSelector(".panel:has-text('Dead letters') .empty:has-text('Unknown')");
+    await look(page, "queue-unknown");
+    await page.unrouteAll({ behavior: "wait" });
+  });
   await step("hot fixes: every node reports the code that it runs", async () => {
     await page.goto(`${admin}fixes/`);
     await page.waitForSelector("text=No fix is active");
@@ -88,7 +96,64 @@ async function run(url, browser) {
     await page.waitForSelector("text=All nodes have the new tables.");
     await shoot(page, "tables");
   });
+  await step("charts: the page explains why a draft cannot be applied", async () => {
+    await page.goto(`${admin}#/page/charts`);
+    await page.waitForSelector(".read-only:has-text('no folder for charts')");
+    await look(page, "charts-read-only");
+  });
+  await step("the busiest zone leads the first page by its name, and moves in one dialog", async () => {
+    await page.goto(admin);
+    const first = page.locator(".busy li:first-child:has(bdi:text-is('Greenmeadow'))");
+    await first.waitFor();
+    await look(page, "cluster-busiest");
+    await first.locator("button").click();
+    const node = await page.inputValue("dialog select"), line = await page.textContent("dialog .ref");
+    await look(page, "cluster-move");
+    await page.click("dialog .main");
+    await page.waitForSelector(`.confirmation:has-text("${node}")`);
+    await page.waitForSelector(`.busy li:has-text("${line}") small:text-is("${node}")`);
+  });
+  await step("a zone is found by a part of its name, and its move takes its lines along", async () => {
+    await page.fill(".search input", "greenm");
+    await page.click(".search [role=option]:has-text('zone/1')");
+    await page.waitForSelector(".actor tr:has-text('line/')");
+    await choose(page, "Move");
+    const node = await page.inputValue("dialog select");
+    await look(page, "zone-move");
+    await page.click("dialog .main");
+    await page.waitForSelector(`.actor tr:has-text('line/') td:text-is("${node}")`);
+    await look(page, "zone-moved");
+    assert.equal((await call("zone/1", "Status")).Node, node);
+  });
+  await step("rooms have their zone's name, node and load, and can be sorted", async () => {
+    await page.click("nav a:text-is('Rooms')");
+    for (const order of ["players", "load"]) {
+      await page.getByLabel("Order").selectOption(order);
+      await page.waitForSelector(".rooms.list tr:first-child:has(bdi:text-is('Greenmeadow')):has-text('node-') .load:has-text('/s')");
+    }
+    await look(page, "rooms-by-load");
+    await page.fill(".rooms form input", "greenmeadow");
+    await page.keyboard.press("Enter");
+    await page.waitForSelector(".rooms.list tbody tr:only-child:has-text('Greenmeadow')");
+  });
   assert.deepEqual(page.problems, []);
+
+  await step("an online player is found, and an edit that would have no effect is refused", async () => {
+    await page.fill(".search input", "shbroo");
+    const ref = await page.textContent(".search [role=option] code");
+    await page.fill(".search input", `Player ID: ${ref.split("/")[1]}`);
+    await page.click(`.search [role=option]:only-child:has-text("${ref}")`);
+    for (const [field, cause] of [["Level", "is not stored"], ["X", "call Teleport"], ["Gold", "call Grant"]]) {
+      await page.getByLabel(`Edit ${field}`, { exact: true }).click();
+      await page.fill("dialog input", "77777");
+      const refusal = page.locator("dialog .bad");
+      do { // the bot can change the value before the edit arrives
+        await Promise.all([page.waitForResponse("**/api/edit"), page.click("dialog .main")]);
+      } while ((await refusal.textContent()).includes("another value by now"));
+      assert.ok((await refusal.textContent()).includes(cause), await refusal.textContent());
+      await page.keyboard.press("Escape");
+    }
+  });
 
   await step("each page fits a phone, in Chinese", async () => {
     for (const [name, path, text] of [
@@ -102,8 +167,19 @@ async function run(url, browser) {
       await small.context().close();
     }
   });
+  await step("the events survive the crash of the node that serves the page", async () => {
+    await page.goto(admin);
+    const events = async () => (await page.locator(".log span").allTextContents()).filter((text) => /joined|crashed/.test(text));
+    await page.waitForSelector(".log li:has-text('node-3 joined')");
+    const before = await events();
+    assert.ok((await page.request.post(new URL("/api/kill?node=node-1", url).href)).ok());
+    await page.waitForSelector(".log li:has-text('node-1 joined') ~ li:has-text('node-1 crashed')");
+    await page.waitForSelector(".nodes tr:has-text('node-1') button");
+    assert.deepEqual((await events()).slice(2), before);
+    await look(page, "cluster-events");
+  });
 }
 
 // The test applies no fix, so any 32 bytes serve as the public key.
 const key = randomBytes(32).toString("base64");
-await withServer("../examples/mmo", ["-tags", "hotfix", ".", "-bots", "0", "-http", "127.0.0.1:0", "-headless", "-fix-key", key], run);
+await withServer("../examples/mmo", ["-tags", "hotfix", ".", "-bots", "12", "-crowd", "-http", "127.0.0.1:0", "-headless", "-fix-key", key], run);

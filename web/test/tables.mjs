@@ -5,10 +5,11 @@
 //	node test/tables.mjs
 
 import assert from "node:assert/strict";
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { desktop, open, overflow, phone, shoot, step, withServer } from "./browser.mjs";
+import { look } from "./sizes.mjs";
 
 const dir = await mkdtemp(join(tmpdir(), "tables"));
 const upload = (page, name) => page.setInputFiles("input[type=file]", join(dir, name));
@@ -73,6 +74,15 @@ async function run(url, browser) {
     await page.fill(".active-rows input", "");
     await page.waitForSelector(".active-rows th:text-is('Drops')");
     await shoot(page, "tables-rows");
+  });
+  await step("the active table can be downloaded, and its upload changes nothing", async () => {
+    await page.selectOption(".active-rows select", "Items");
+    const [file] = await Promise.all([page.waitForEvent("download"), page.click("a:text-is('Download Items.csv')")]);
+    const buffer = await readFile(await file.path());
+    assert.match(String(buffer), /屠龙刀/);
+    await page.setInputFiles("input[type=file]", { name: file.suggestedFilename(), mimeType: "text/csv", buffer });
+    await page.waitForSelector("text=This version is already active");
+    await look(page, "tables-download");
   });
   await step("newer built-in tables are named, and can be reviewed", async () => {
     await page.route("**/status.json", async (route) => route.fulfill({ json: { ...await (await route.fetch()).json(), unused: { tables: ["Items"], certain: true } } }));
