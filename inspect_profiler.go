@@ -20,7 +20,8 @@ import (
 
 // Lookout is a sampling actor profiler: it finds the actors of a node that use the most time.
 // It scans all mailboxes at random moments, so it finds an actor running in proportion to that
-// actor's running time. Actors that it has found are then measured for as long as sampling
+// actor's running time. It also notes the next actor that runs after each scan, which finds those
+// with many short turns. Actors that it has found are then measured for as long as sampling
 // continues. It detects slow, busy and blocked actors alike, and costs nothing while it is not
 // sampling. It is not safe for concurrent use.
 //
@@ -128,7 +129,9 @@ func (l *Lookout) Look(ctx context.Context, d time.Duration) {
 	defer pause.Stop()
 	l.until = l.now()
 	l.watch(l.profiled)
+	l.node.sampler.addLookers(1)
 	defer func() {
+		l.node.sampler.addLookers(-1)
 		l.count()
 		l.unwatch(l.profiled)
 	}()
@@ -224,7 +227,29 @@ func (l *Lookout) walk(passed time.Duration) {
 		}
 		l.found.Kinds[k.kind] += running
 	}
+	l.addCaught()
 	l.watch(l.profiled[known:])
+}
+
+// addCaught adds the first actor that has run since the previous scan.
+func (l *Lookout) addCaught() {
+	s := &l.node.sampler
+	c := s.caught.Swap(nil)
+	s.catching.Store(true)
+	if c != nil && !slices.ContainsFunc(l.profiled, func(m profiled) bool { return m.cell == c }) {
+		l.profiled = append(l.profiled, profiled{cell: c, since: max(0, l.looked-lookoutBefore)})
+	}
+}
+
+func (s *sampler) addLookers(n int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.lookers += n
+	s.watch(*s.watches.Load())
+	if s.lookers == 0 {
+		s.catching.Store(false)
+		s.caught.Store(nil)
+	}
 }
 
 // trim ends the measurement of all but lookoutKeeps actors. Running time includes waiting, as for a save, so a
@@ -262,8 +287,11 @@ func (l *Lookout) Busiest(n int) []Busy {
 	busy := []Busy{}
 	l.order()
 	for _, m := range l.profiled {
-		if len(busy) >= n || m.ran == 0 {
+		if len(busy) >= n {
 			break
+		}
+		if m.ran == 0 {
+			continue
 		}
 		b := Busy{Ref: m.cell.ref(), Share: min(1, m.ran.Seconds()/(l.looked-m.since).Seconds()), Rate: m.rate(), Queued: m.cell.depth()}
 		if m.busy != 0 {

@@ -248,13 +248,18 @@ type sampler struct {
 	works   atomic.Uint32 // 0 while nothing is measured
 	mu      sync.Mutex    // guards the replacement of watches
 	watches atomic.Pointer[map[*cell]*stopwatch]
+	lookers int // calls of Lookout.Look; guarded by mu
+
+	// While catching is set, the next run clears it and stores its cell in caught.
+	catching atomic.Bool
+	caught   atomic.Pointer[cell]
 }
 
 // watch replaces the watched cells. It is called under mu, or before the node runs. The map must
 // not be modified afterwards.
 func (s *sampler) watch(all map[*cell]*stopwatch) {
 	s.watches.Store(&all)
-	if len(all) > 0 || s.on {
+	if len(all) > 0 || s.on || s.lookers > 0 {
 		s.works.Store(1)
 	} else {
 		s.works.Store(0)
@@ -285,6 +290,9 @@ func (s *sampler) measure(c *cell) (r runSample) {
 	if s.on && rand.Uint32()%sampleEvery == 0 {
 		c.kind.node.metrics.Observe(SampleMailboxDepth, c.kind.name, float64(c.depth()))
 		r.on, r.start = true, s.now()
+	}
+	if s.catching.Load() && s.catching.CompareAndSwap(true, false) {
+		s.caught.Store(c)
 	}
 	if w := (*s.watches.Load())[c]; w != nil {
 		r.on, r.watch, r.mark = true, w, w.begin(int64(s.now()))
