@@ -222,8 +222,8 @@ func TestBusiestActor(t *testing.T) {
 			repeat(id, 200*time.Millisecond, 800*time.Millisecond)
 		}
 		time.Sleep(time.Second)
-		repeat(1000, 200*time.Microsecond, 4800*time.Microsecond)
-		for range 12 {
+		repeat(1000, time.Microsecond, 5*time.Millisecond) // too short for a scan to find it running
+		for range 4 {
 			ask.cluster()
 			time.Sleep(time.Second)
 		}

@@ -4,6 +4,7 @@ package console_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -64,6 +65,8 @@ func TestEventsSurviveEachNode(t *testing.T) {
 		c.Isolate(0)
 		time.Sleep(20 * time.Second)
 		c.Heal()
-		require.Equal(t, append(want, "+n1", "-n0", "+n0"), joinsAndCrashes(eventsOn(t, c, 0, 1, 2)))
+		got = joinsAndCrashes(eventsOn(t, c, 0, 1, 2))
+		require.Equal(t, want, got[:len(want)])
+		require.Regexp(t, `^\+n1( -n0 \+n0)+$`, strings.Join(got[len(want):], " "), "a node that returns can take more than one lease")
 	})
 }

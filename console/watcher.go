@@ -174,7 +174,11 @@ func (w *watcher) inspect(ctx context.Context, found []troupe.Busy) []Busy {
 	for _, k := range w.node.Kinds() {
 		internal[k.Name] = isInternal(k)
 	}
-	found = slices.DeleteFunc(found, func(b troupe.Busy) bool { return internal[b.Ref.Kind] && b.Share < notableShare })
+	found = slices.DeleteFunc(found, func(b troupe.Busy) bool {
+		node, isPlaced := w.node.Inspect().Where(b.Ref)
+		hasMoved := isPlaced && node != w.node.Name()
+		return hasMoved || internal[b.Ref.Kind] && b.Share < notableShare
+	})
 	found = busiest(found)
 	busy := make([]Busy, len(found))
 	ctx, cancel := context.WithTimeout(ctx, 300*time.Millisecond)

@@ -96,6 +96,18 @@ async function run(url, browser) {
     await page.waitForSelector("text=All nodes have the new tables.");
     await shoot(page, "tables");
   });
+  await step("each page fits a phone, in Chinese", async () => {
+    for (const [name, path, text] of [
+      ["live", "live/#/player%2F7", "最近变更"], ["queue", "queue/", "所有消息均已送达"],
+      ["fixes", "fixes/", "当前没有热修复"], ["tables", "#/page/tables", "在售物品"],
+    ]) {
+      const small = await open(browser, admin + path, `text=${text}`, { ...phone, locale: "zh-CN" });
+      assert.ok(await overflow(small) <= 0, `${name} scrolls sideways`);
+      assert.deepEqual(small.problems, []);
+      await shoot(small, `${name}-phone`);
+      await small.context().close();
+    }
+  });
   await step("charts: the page explains why a draft cannot be applied", async () => {
     await page.goto(`${admin}#/page/charts`);
     await page.waitForSelector(".read-only:has-text('no folder for charts')");
@@ -155,18 +167,6 @@ async function run(url, browser) {
     }
   });
 
-  await step("each page fits a phone, in Chinese", async () => {
-    for (const [name, path, text] of [
-      ["live", "live/#/player%2F7", "最近变更"], ["queue", "queue/", "所有消息均已送达"],
-      ["fixes", "fixes/", "当前没有热修复"], ["tables", "#/page/tables", "在售物品"],
-    ]) {
-      const small = await open(browser, admin + path, `text=${text}`, { ...phone, locale: "zh-CN" });
-      assert.ok(await overflow(small) <= 0, `${name} scrolls sideways`);
-      assert.deepEqual(small.problems, []);
-      await shoot(small, `${name}-phone`);
-      await small.context().close();
-    }
-  });
   await step("the events survive the crash of the node that serves the page", async () => {
     await page.goto(admin);
     const events = async () => (await page.locator(".log span").allTextContents()).filter((text) => /joined|crashed/.test(text));

@@ -77,7 +77,8 @@ async function run(url, browser) {
   });
   await step("the active table can be downloaded, and its upload changes nothing", async () => {
     await page.selectOption(".active-rows select", "Items");
-    const [file] = await Promise.all([page.waitForEvent("download"), page.click("a:text-is('Download Items.csv')")]);
+    await page.waitForSelector(".active-rows th:text-is('Price')");
+    const [file] = await Promise.all([page.waitForEvent("download"), page.click(".active-rows a[download]")]);
     const buffer = await readFile(await file.path());
     assert.match(String(buffer), /屠龙刀/);
     await page.setInputFiles("input[type=file]", { name: file.suggestedFilename(), mimeType: "text/csv", buffer });
