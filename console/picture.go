@@ -58,7 +58,7 @@ type Node struct {
 	Voter      bool          `json:"voter"`
 	Processors int           `json:"processors"`
 	// CPU is the recent CPU usage of the process as a fraction of Processors (GOMAXPROCS), from
-	// 0 to 1. It is -1 if the operating system does not report it.
+	// 0 to 1. It is -1 until it is measured, or if the operating system does not report it.
 	CPU        float64 `json:"cpu"`
 	Heap       uint64  `json:"heap"` // bytes
 	Goroutines int     `json:"goroutines"`

@@ -66,6 +66,7 @@ type sample struct {
 func newWatcher(desk *admin.Desk, cfg Config) *watcher {
 	node := desk.Node()
 	w := &watcher{node: node, cfg: cfg, build: cfg.Build, started: time.Now(), wake: make(chan struct{}, 1), events: &eventLog{desk: desk}}
+	w.load.cpu = -1
 	if w.build == "" {
 		w.build = revision()
 	}

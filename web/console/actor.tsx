@@ -91,7 +91,7 @@ export function ActorScreen({ of, about, all, place, account, room, boards, hist
       {stack && <Panel title={t("where")}><pre class="stack">{stack}</pre></Panel>}
       {(workers.length > 0 || actor?.workersError) && <Panel title={t("workers")}>
         <Trouble why={actor?.workersError ? new Error(actor.workersError) : undefined} />
-        <Table head={["Actor", t("node")]}>{workers.map((w) => <tr key={w.ref}><td><Ref of={w.ref} place={place} /></td><td>{w.node ?? "–"}</td></tr>)}</Table>
+        <Table head={["Actor", `#${t("node")}`]}>{workers.map((w) => <tr key={w.ref}><td><Ref of={w.ref} place={place} /></td><td class="n">{w.node ?? "–"}</td></tr>)}</Table>
       </Panel>}
       {may("read") && (actor ? !actor.player : !!trouble) && room}
       {actor && <div>
