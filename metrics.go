@@ -248,13 +248,18 @@ type sampler struct {
 	works   atomic.Uint32 // 0 while nothing is measured
 	mu      sync.Mutex    // guards the replacement of watches
 	watches atomic.Pointer[map[*cell]*stopwatch]
+	lookers int // calls of Lookout.Look; guarded by mu
+
+	// While catching is set, the next run clears it and stores its cell in caught.
+	catching atomic.Bool
+	caught   atomic.Pointer[cell]
 }
 
 // watch replaces the watched cells. It is called under mu, or before the node runs. The map must
 // not be modified afterwards.
 func (s *sampler) watch(all map[*cell]*stopwatch) {
 	s.watches.Store(&all)
-	if len(all) > 0 || s.on {
+	if len(all) > 0 || s.on || s.lookers > 0 {
 		s.works.Store(1)
 	} else {
 		s.works.Store(0)
@@ -286,6 +291,9 @@ func (s *sampler) measure(c *cell) (r runSample) {
 		c.kind.node.metrics.Observe(SampleMailboxDepth, c.kind.name, float64(c.depth()))
 		r.on, r.start = true, s.now()
 	}
+	if s.catching.Load() && s.catching.CompareAndSwap(true, false) {
+		s.caught.Store(c)
+	}
 	if w := (*s.watches.Load())[c]; w != nil {
 		r.on, r.watch, r.mark = true, w, w.begin(int64(s.now()))
 	}
@@ -296,6 +304,7 @@ func (r *runSample) end(k *kind, turns int) {
 	now := k.node.sampler.now()
 	if r.watch != nil {
 		r.watch.end(r.mark, int64(now))
+		r.watch.turns.Add(int64(turns))
 	}
 	if r.start != 0 && turns > 0 {
 		k.node.metrics.Observe(SampleTurnSeconds, k.name, (now-r.start).Seconds()/float64(turns))
