@@ -206,7 +206,7 @@ func Handler(desk *admin.Desk, cfg Config) http.Handler {
 			admin.WriteJSON(w, v)
 		})
 	}
-	return mux
+	return admin.Guarded{Handler: mux}
 }
 
 func signalSelf() error {

@@ -57,7 +57,7 @@ func (j *Jobs) Handler() http.Handler {
 			}
 		})
 	}
-	return mux
+	return admin.Guarded{Handler: mux}
 }
 
 // stepInfo describes a step for the form.

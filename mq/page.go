@@ -83,7 +83,7 @@ func Handler(q *Queue) http.Handler {
 	mux.HandleFunc("GET /dead", q.withAdmin(q.serveDead))
 	mux.HandleFunc("POST /again", q.withAdmin(func(w http.ResponseWriter, r *http.Request) { q.serveAct(w, r, "send again", q.retry) }))
 	mux.HandleFunc("POST /away", q.withAdmin(func(w http.ResponseWriter, r *http.Request) { q.serveAct(w, r, "throw away", q.ThrowAway) }))
-	return mux
+	return admin.Guarded{Handler: mux}
 }
 
 var errNoAdmin = errors.New("this node has no admin server, which checks permissions and asks the other nodes; call admin.Join")

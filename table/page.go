@@ -67,7 +67,7 @@ func (s *Set[T]) Handler() http.Handler {
 	mux.HandleFunc("GET /download", p.download)
 	mux.Handle("POST /check", p.action(admin.Act{Right: admin.Read, Do: "check tables"}, checkCost, p.check))
 	mux.Handle("POST /apply", p.action(admin.Act{Right: admin.Operate, Do: "apply tables"}, applyCost, p.apply))
-	return mux
+	return admin.Guarded{Handler: mux}
 }
 
 type page[T any] struct{ set *Set[T] }

@@ -45,7 +45,7 @@ func mountPage(desk *admin.Desk, svc *service) {
 	mux.Handle("POST /abort", servingJSON(p.abort))
 	mux.Handle("POST /remove", servingJSON(p.remove))
 	mux.Handle("GET /house", servingJSON(p.house))
-	desk.Mount(pageName, mux)
+	desk.Mount(pageName, admin.Guarded{Handler: mux})
 }
 
 func servingJSON(serve func(*http.Request) (any, error)) http.HandlerFunc {
