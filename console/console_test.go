@@ -266,7 +266,7 @@ func TestActor(t *testing.T) {
 			`{"ref":"player","method":"Grant","args":["1"],"why":"x"}`:              "kind/key",
 			`{"ref":"player/42","method":"Grant","args":["-1"],"why":"x"}`:          "not enough gold",
 			`{"ref":"player/42","method":"Grant","args":["1"]}`:                     "add -why",
-			`{"ref":"player/42","method":"Grant","arguments":["1"],"why":"ticket"}`: "unknown field",
+			`{"ref":"player/42","method":"Grant","arguments":["1"],"why":"ticket"}`: "unknown member",
 		} {
 			require.GreaterOrEqual(t, ask.send("change", "POST", "/api/call", body, &refused), 400, body)
 			require.Contains(t, refused.Error, want)
