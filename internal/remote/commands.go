@@ -282,9 +282,9 @@ func top(ctx context.Context, c *client, o options, out io.Writer) error {
 			case b.Wait >= int64(10*time.Millisecond):
 				state = "mailbox latency " + span(b.Wait)
 			}
-			if load := max(b.Load, b.Share); load >= 0.01 { // a node of an older version sends no load
+			if b.Load >= 0.01 {
 				text := []string{b.Ref, n.Name, fmt.Sprintf("%.0f%%", 100*b.Share), fmt.Sprint(b.Queued), fmt.Sprintf("%.0f/s", b.Rate), state}
-				busy = append(busy, row{b.Stuck, load, text})
+				busy = append(busy, row{b.Stuck, b.Load, text})
 			}
 		}
 	}
