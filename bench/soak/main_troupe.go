@@ -190,3 +190,6 @@ func playerBuyParseArgs(b []byte, m *playerBuyArgs) error {
 
 // LiveView returns the number that identifies the view to clients.
 func (*PlayerData) LiveView() int32 { return 1 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*PlayerData) LiveUntagged() []string { return nil }

@@ -857,5 +857,13 @@ func troupeParseStanding(b []byte, m *Standing, depth int) error {
 // LiveView returns the number that identifies the view to clients.
 func (*GameData) LiveView() int32 { return 2 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*GameData) LiveUntagged() []string {
+	return []string{"Sides[].Fields", "Sides[].Points", "Sides[].Missed"}
+}
+
 // LiveView returns the number that identifies the view to clients.
 func (*PlayerData) LiveView() int32 { return 1 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*PlayerData) LiveUntagged() []string { return nil }

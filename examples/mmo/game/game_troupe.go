@@ -7062,8 +7062,14 @@ func troupeParseZoneStatus(b []byte, m *ZoneStatus, depth int) error {
 // LiveView returns the number that identifies the view to clients.
 func (*Creature) LiveView() int32 { return 2 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Creature) LiveUntagged() []string { return nil }
+
 // LiveView returns the number that identifies the view to clients.
 func (*DamagePlace) LiveView() int32 { return 6 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*DamagePlace) LiveUntagged() []string { return nil }
 
 // LiveEvent marks the type as a room.Event.
 func (*DamagePlace) LiveEvent() {}
@@ -7071,17 +7077,33 @@ func (*DamagePlace) LiveEvent() {}
 // LiveView returns the number that identifies the view to clients.
 func (*Defeated) LiveView() int32 { return 5 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Defeated) LiveUntagged() []string { return nil }
+
 // LiveEvent marks the type as a room.Event.
 func (*Defeated) LiveEvent() {}
 
 // LiveView returns the number that identifies the view to clients.
 func (*LineData) LiveView() int32 { return 3 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*LineData) LiveUntagged() []string {
+	return []string{"Boss.Ranking[].Name", "Boss.Ranking[].Damage"}
+}
+
 // LiveView returns the number that identifies the view to clients.
 func (*Placed) LiveView() int32 { return 4 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Placed) LiveUntagged() []string { return nil }
 
 // LiveEvent marks the type as a room.Event.
 func (*Placed) LiveEvent() {}
 
 // LiveView returns the number that identifies the view to clients.
 func (*PlayerData) LiveView() int32 { return 1 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*PlayerData) LiveUntagged() []string {
+	return []string{"Tasks[].Deed", "Tasks[].Text", "Tasks[].Done", "Trade.Give.Items[].Item", "Trade.Give.Items[].Count", "Trade.Get.Items[].Item", "Trade.Get.Items[].Count"}
+}

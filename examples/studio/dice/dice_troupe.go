@@ -226,3 +226,6 @@ func tableRollParseArgs(b []byte, m *tableRollArgs) error {
 
 // LiveView returns the number that identifies the view to clients.
 func (*Data) LiveView() int32 { return 2 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Data) LiveUntagged() []string { return nil }

@@ -12,3 +12,6 @@ func (m *Player) TroupeMethods() []troupe.AnyMethod { return playerref.PlayerMet
 
 // LiveView returns the number that identifies the view to clients.
 func (*Data) LiveView() int32 { return 1 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Data) LiveUntagged() []string { return nil }

@@ -1343,5 +1343,11 @@ func troupeParseWallet(b []byte, m *Wallet, depth int) error {
 // LiveView returns the number that identifies the view to clients.
 func (*PlayerData) LiveView() int32 { return 1 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*PlayerData) LiveUntagged() []string { return nil }
+
 // LiveView returns the number that identifies the view to clients.
 func (*RoomData) LiveView() int32 { return 2 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*RoomData) LiveUntagged() []string { return []string{"Players[].X", "Players[].Y"} }

@@ -741,11 +741,23 @@ func tableMoveParseArgs(b []byte, m *tableMoveArgs) error {
 // LiveView returns the number that identifies the view to clients.
 func (*ArenaData) LiveView() int32 { return 2 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*ArenaData) LiveUntagged() []string { return []string{"Coins[].X", "Coins[].Y"} }
+
 // LiveView returns the number that identifies the view to clients.
 func (*PlayerData) LiveView() int32 { return 1 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*PlayerData) LiveUntagged() []string { return nil }
 
 // LiveView returns the number that identifies the view to clients.
 func (*Runner) LiveView() int32 { return 3 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Runner) LiveUntagged() []string { return nil }
+
 // LiveView returns the number that identifies the view to clients.
 func (*TableData) LiveView() int32 { return 4 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*TableData) LiveUntagged() []string { return nil }

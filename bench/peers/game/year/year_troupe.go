@@ -548,5 +548,11 @@ func playerGiftParseArgs(b []byte, m *playerGiftArgs) error {
 // LiveView returns the number that identifies the view to clients.
 func (*DuelData) LiveView() int32 { return 2 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*DuelData) LiveUntagged() []string { return nil }
+
 // LiveView returns the number that identifies the view to clients.
 func (*PlayerData) LiveView() int32 { return 1 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*PlayerData) LiveUntagged() []string { return nil }

@@ -636,8 +636,17 @@ func zoneTravelParseArgs(b []byte, m *zoneTravelArgs) error {
 // LiveView returns the number that identifies the view to clients.
 func (*Data) LiveView() int32 { return 2 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Data) LiveUntagged() []string { return nil }
+
 // LiveView returns the number that identifies the view to clients.
 func (*Hero) LiveView() int32 { return 3 }
 
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Hero) LiveUntagged() []string { return nil }
+
 // LiveView returns the number that identifies the view to clients.
 func (*PlayerData) LiveView() int32 { return 1 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*PlayerData) LiveUntagged() []string { return nil }
