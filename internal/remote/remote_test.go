@@ -65,7 +65,7 @@ func (d *desk) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprint(w, `{"name":"mmo","at":"2026-12-18T22:48:20Z","findings":[{"what":{"en":"mailbox/7710 is stuck."},"why":{"en":"It has been in one message for 38 s."}}],
 			"quorum":{"spare":0,"voters":[{"name":"n1","state":"voting","leader":true},{"name":"n2","state":"down"}]},
 			"silent":[{"node":"n4","why":"timeout"}],"nodes":[{"name":"n1","build":"7c1e09a","started":"2026-12-18T21:48:20Z","cpu":0.34,"heap":641728512,"players":418,
-			"kinds":[{"active":5120,"rate":11800.4}],"busy":[{"ref":"mailbox/7710","share":1,"for":38000000000,"queued":9,"stuck":true}]}]}`)
+			"kinds":[{"active":5120,"rate":11800.4}],"busy":[{"ref":"mailbox/7710","share":1,"load":1,"for":38000000000,"queued":9,"stuck":true}]}]}`)
 	case strings.HasSuffix(path, "/api/actor/player/42"):
 		fmt.Fprint(w, `{"active":true,"ref":"player/42","node":"n1","state":"active","queued":0,"documents":[{"field":"doc","data":{"Gold":488,"Name":"Ash\u001b[2Jbrook"}}]}`)
 	case strings.HasSuffix(path, "/api/actor/player/9"):
