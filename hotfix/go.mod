@@ -4,7 +4,7 @@ go 1.27.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270110000221-77b5e9a90179
+	github.com/troupe-go/troupe v0.0.0-20270110031828-2e67ab543924
 )
 
 require (

@@ -5,7 +5,7 @@ go 1.27.0
 require (
 	github.com/go-sql-driver/mysql v1.11.0
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270110000221-77b5e9a90179
+	github.com/troupe-go/troupe v0.0.0-20270110031828-2e67ab543924
 	go.uber.org/goleak v1.3.0
 )
 
