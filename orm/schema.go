@@ -128,7 +128,8 @@ func (c *schemaCheck) review(ctx context.Context, stored []byte) (schemaReview, 
 		return review, fmt.Errorf("orm: read the names in stored documents: %w", err)
 	}
 	evidence := newEvidence(c.db, c.build)
-	for _, loss := range schema.Compare(known, c.build) {
+	suspected := schema.Compare(known, c.build)
+	for _, loss := range suspected {
 		hasValues, err := evidence.hasValues(ctx, loss)
 		if err != nil {
 			return review, fmt.Errorf("orm: search for the values of a missing name: %w", err)
@@ -137,9 +138,8 @@ func (c *schemaCheck) review(ctx context.Context, stored []byte) (schemaReview, 
 			review.losses = append(review.losses, loss.String())
 		}
 		review.mayExpire = review.mayExpire || !hasValues
-		record.MarkUnused(loss) // a refused build writes no record
 	}
-	record.Add(c.build)
+	record.Add(c.build, suspected...) // a refused build writes no record
 	if next := record.Encode(); !bytes.Equal(next, before) {
 		review.next = next
 	}

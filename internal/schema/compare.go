@@ -31,7 +31,7 @@ type comparison struct {
 
 	newTypes, newKinds []string
 	newFields          map[string][]Field  // by type
-	gained             map[string][]string // by kind, the game's types that it has never held before
+	gained             map[string][]string // by kind, the game's types that it has not held before
 
 	lostKinds map[string]Loss
 	losses    []Loss
@@ -62,17 +62,32 @@ func (c *comparison) findNewNames() {
 		if !known {
 			c.newTypes = append(c.newTypes, name)
 		}
-		c.newFields[name] = t.Shape.names(false).without(recorded.Versions[t.Version], "")
+		c.newFields[name] = newFields(recorded, t)
 		for _, kind := range c.newHolders(name) {
 			c.gained[kind] = append(c.gained[kind], name)
 		}
 	}
 }
 
-// newHolders returns the kinds that hold a type for the first time.
+// newFields returns the fields that a type has for the first time, or again in a new declaration.
+func newFields(recorded RecordedType, t Type) []Field {
+	names := t.Shape.names(false)
+	fields := names.without(recorded.Versions[t.Version], "")
+	returning := recorded.FieldStarts.returning(declarationOf(t.Version, names))
+	for _, field := range names.without(nil, "") {
+		if slices.Contains(returning, fieldName(t.Version, field)) {
+			fields = append(fields, field)
+		}
+	}
+	return fields
+}
+
+// newHolders returns the kinds that hold a type for the first time, or again in a new declaration.
 func (c *comparison) newHolders(typeName string) []string {
-	isRecorded := func(kind string) bool { return slices.Contains(c.record.Types[typeName].Kinds, kind) }
-	return slices.DeleteFunc(slices.Clone(c.build.Types[typeName].Kinds), isRecorded)
+	recorded, kinds := c.record.Types[typeName], union(c.build.Types[typeName].Kinds, nil)
+	returning := recorded.KindStarts.returning(kinds)
+	isRecorded := func(kind string) bool { return slices.Contains(recorded.Kinds, kind) }
+	return union(slices.DeleteFunc(kinds, isRecorded), returning)
 }
 
 // isHidden reports whether no kind has ever had a field for a type. Any actor may then load it, as in a module behind an interface.

@@ -4,6 +4,7 @@ package schema
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/troupe-go/troupe/internal/ormtag"
@@ -64,6 +65,9 @@ func (l Loss) String() string {
 	case l.Cause == LostType:
 		return fmt.Sprintf("the document type %q is missing (new: %s). If you renamed it, restore its name in orm.Document. If this program does not need those documents, %s",
 			l.Types[0], l.successors(), retire)
+	case l.Cause == LostKind && slices.Contains(l.Successors, l.Kind):
+		return fmt.Sprintf("the kind %q no longer reads its documents, because orm.Config.FormerKinds maps it to another name. Remove that entry. If the documents are not needed, %s",
+			l.Kind, retire)
 	case l.Cause == LostKind:
 		return fmt.Sprintf("the kind %q is missing (new: %s). If you renamed it, add {%q: %q} to orm.Config.FormerKinds. If its documents do not belong to a new kind, %s",
 			l.Kind, l.successors(), l.Successors[0], l.Kind, retire)

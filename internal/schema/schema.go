@@ -6,8 +6,8 @@
 // a rename if a [Build] lacks a recorded name without declaring that, and has a new name that could replace it.
 // Package orm then reads whether anything is stored under the lost name.
 //
-// A record never loses a name, and only a new name causes a suspicion. A build that has started once therefore always
-// starts again, as in a rollback or a rolling upgrade. The exception is the shard count of a stub, which has one value.
+// A name is new if the latest build lacks it, unless the same declaration has started before. A rollback and a rolling
+// upgrade therefore always start. The exception is the shard count of a stub, which has one value.
 package schema
 
 import (
@@ -58,6 +58,9 @@ type RecordedType struct {
 	// Unused has, by version, the paths of the fields that had no value when a build dropped them.
 	// A large table could not prove that again.
 	Unused map[int][]string `json:"unused,omitempty"`
+
+	FieldStarts Starts `json:"fieldStarts,omitzero"`
+	KindStarts  Starts `json:"kindStarts,omitzero"`
 }
 
 // Decode returns an empty record for nil.
@@ -85,20 +88,31 @@ func (r Record) Clone() Record {
 	return clone
 }
 
-// Add records a build that starts.
-func (r Record) Add(b Build) {
+// Add records a build that starts. accepted has the results of Compare for that build.
+func (r Record) Add(b Build, accepted ...Loss) {
 	for name, kind := range b.Kinds {
 		r.Kinds[name] = kind.Shards
 	}
 	for name, t := range b.Types {
+		hasLoss := func(causes ...Cause) bool {
+			return slices.ContainsFunc(accepted, func(l Loss) bool { return slices.Contains(causes, l.Cause) && slices.Contains(l.Types, name) })
+		}
 		r.AddKinds(name, t.Kinds...)
 		if t.Shape != nil {
 			r.AddFields(name, t.Version, t.Shape.names(true))
 		}
 		recorded := r.Types[name]
 		recorded.Library = t.Shape == nil
+		recorded.KindStarts = recorded.KindStarts.next(union(t.Kinds, nil), recorded.Kinds, hasLoss(LostKind, MovedType))
+		if t.Shape != nil {
+			all := declarationOf(t.Version, recorded.Versions[t.Version])
+			recorded.FieldStarts = recorded.FieldStarts.next(declarationOf(t.Version, t.Shape.names(false)), all, hasLoss(LostField))
+		}
 		r.Types[name] = recorded
 		r.forgetUnused(name, t)
+	}
+	for _, loss := range accepted {
+		r.markUnused(loss)
 	}
 }
 
@@ -116,8 +130,8 @@ func (r Record) AddFields(typeName string, version int, names Names) {
 	r.Types[typeName] = t
 }
 
-// MarkUnused keeps Compare from reporting a lost field again, until a build with that field starts. It ignores other losses.
-func (r Record) MarkUnused(l Loss) {
+// markUnused keeps Compare from reporting a lost field again, until a build with that field starts. It ignores other losses.
+func (r Record) markUnused(l Loss) {
 	if l.Cause != LostField {
 		return
 	}

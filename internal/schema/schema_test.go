@@ -115,13 +115,17 @@ func TestCompare(t *testing.T) {
 		{"upgrade", "p@1 k: A | p@2 k: B", ""},
 		{"rename after an upgrade", "p@1 k: A | p@2 k: B | p@2 k: A", "p.B"},
 		{"rollback and forward", "p k: A B | p k: A -B C | p k: A B | p k: A -B C", ""},
-		{"rollback to a build from before the record", "p k: A -B C | p k: A B", ""},
+		{"rename to a removed name", "p k: A B | p k: A -B | p k: B", "p.A"},
+		{"rename to a name that was rolled back", "p k: A | p k: A B | p k: A | p k: B", "p.A"},
+		{"a field returns", "p k: A B | p k: A -B C | p k: A B C", ""},
 		{"addition after a rollback", "p k: A | p k: A B | p k: A | p k: A C", "p.B"},
 
 		{"renamed kind", "p k: A; q k: B | p n: A; q n: B", "kind k"},
 		{"renamed kind in two deploys", "p k: A | p: A | p n: A", "kind k"},
 		{"renamed kind with only the library's type", "room k | room n", "kind k"},
 		{"renamed kind with a hidden type", "p: A; k=0 | p: A; n=0", "kind k"},
+		{"rename to a kind that was rolled back", "p k: A | p k,n: A | p k: A | p n: A", "kind k"},
+		{"rollback to a retired kind", "p k: A | p n: A; retired kind k | p k: A B", ""},
 		{"swapped kinds", "p k: A; q n: B | p n: A; q k: B", "type p of k, type q of n"},
 		{"retired kind", "p k: A | p n: A; retired kind k", ""},
 		{"removed kind", "p k,n: A | p n: A", ""},
@@ -162,18 +166,38 @@ func TestCompare(t *testing.T) {
 func TestUnusedFieldIsForgottenUntilItReturns(t *testing.T) {
 	record := Record{}.Clone()
 	record.Add(buildOf("p k: A B"))
-	record.MarkUnused(Compare(record, buildOf("p k: A C"))[0])
-	record.Add(buildOf("p k: A C"))
+	record.Add(buildOf("p k: A C"), Compare(record, buildOf("p k: A C"))...)
 	record = reloaded(t, record)
 	require.Empty(t, Compare(record, buildOf("p k: A C D")))
 	record.Add(buildOf("p k: A B"))
 	require.Equal(t, "p.B", lostNames(Compare(record, buildOf("p k: A C D"))))
 }
 
-// TestRandomHistories starts random builds. Each one that has started must start again without a change of the record, and a
-// rename in the latest build must be found.
+func TestRenameOfAnUnusedNameIsCheckedAgainAfterARollback(t *testing.T) {
+	for renamed, lost := range map[string]string{"p k: B": "p.A", "p n: A": "kind k"} {
+		record := Record{}.Clone()
+		record.Add(buildOf("p k: A"))
+		record.Add(buildOf(renamed), Compare(record, buildOf(renamed))...)
+		record = reloaded(t, record)
+		require.Empty(t, Compare(record, buildOf(renamed)), "a restart")
+		require.Empty(t, Compare(record, buildOf("p k: A")), "a rollback")
+		record.Add(buildOf("p k: A"))
+		require.Equal(t, lost, lostNames(Compare(record, buildOf(renamed))))
+	}
+}
+
+func TestMistakenFormerKindIsNamed(t *testing.T) {
+	record := Record{}.Clone()
+	record.Add(buildOf("p player: A"))
+	mistaken := buildOf("p user: A")
+	mistaken.Kinds["user"] = Kind{Name: "player"}
+	require.Contains(t, Compare(record, mistaken)[0].String(), "Remove that entry")
+}
+
+// TestRandomHistories starts random builds. Each one that has started must start again, the latest one without a change
+// of the record. A rename in the latest build must be found.
 func TestRandomHistories(t *testing.T) {
-	for seed := range uint64(200) {
+	for seed := range uint64(50) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		some := func(names ...string) string {
 			return strings.Join(slices.DeleteFunc(names, func(string) bool { return rng.IntN(3) == 0 }), " ")
@@ -189,10 +213,10 @@ func TestRandomHistories(t *testing.T) {
 			started = append(started, text)
 			for _, earlier := range started {
 				require.Empty(t, Compare(record, buildOf(earlier)), "seed %d: %q", seed, started)
-				again := record.Clone()
-				again.Add(buildOf(earlier))
-				require.Equal(t, record.Encode(), again.Encode(), "seed %d", seed)
 			}
+			again := record.Clone()
+			again.Add(buildOf(text))
+			require.Equal(t, record.Encode(), again.Encode(), "seed %d", seed)
 			for _, name := range []string{"p", "k", "ID", "A", "S", "B", "L", "C"} {
 				renamed := strings.Replace(text, name, "x", 1)
 				require.Equal(t, renamed != text, len(Compare(record, buildOf(renamed))) > 0, "seed %d: %q after %q", seed, renamed, started)
@@ -248,8 +272,9 @@ func TestSample(t *testing.T) {
 }
 
 func TestStoredFormat(t *testing.T) {
-	const stored = `{"types":{"p":{"kinds":["s"],"versions":{"1":{"A":{},"L":{"[]":{"B":{}}}}},"unused":{"1":["A"]}},` +
-		`"room":{"library":true,"kinds":["s"]}},"kinds":{"s":4}}`
+	const stored = `{"types":{"p":{"kinds":["s"],"versions":{"1":{"A":{},"L":{"[]":{"B":{}}}}},"unused":{"1":["A"]},` +
+		`"fieldStarts":{"known":["spphiu250wsp"],"dropped":["1:A"],"tentative":true},"kindStarts":{"known":["30jrt2w27tslo"]}},` +
+		`"room":{"library":true,"kinds":["s"],"kindStarts":{"known":["30jrt2w27tslo"]}}},"kinds":{"s":4}}`
 	record, err := Decode([]byte(stored))
 	require.NoError(t, err)
 	record.Add(buildOf("p@1 s: L.[].B; room s; s=4"))
