@@ -47,7 +47,7 @@ func WithEnvironment(cfg Config) Config {
 		value = typed.Unquote(value)
 		switch {
 		case !isSet, value == "" && !v.refusesEmpty:
-		case hasDevVariable():
+		case isUnderDevCommand():
 			notes.ignored = append(notes.ignored, v.name)
 		default:
 			if err := v.apply(&cfg, value); err != nil {

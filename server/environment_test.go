@@ -58,6 +58,10 @@ func TestWithEnvironment(t *testing.T) {
 	require.Equal(t, []string{":4000", "https://game.example"}, []string{cfg.HTTP, cfg.URL})
 
 	t.Setenv("TROUPE_DEV", "1")
+	_, err := server.New(t.Context(), server.WithEnvironment(server.Config{}))
+	require.ErrorContains(t, err, "unset the environment variable TROUPE_DEV", "the variable was copied into a deploy")
+
+	t.Setenv("TROUPE_DEV_DIR", t.TempDir())
 	cfg = server.WithEnvironment(server.Config{})
 	require.Empty(t, cfg.HTTP+cfg.Database+cfg.URL)
 	require.Nil(t, cfg.Admin.Allow)
