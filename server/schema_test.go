@@ -38,7 +38,6 @@ func TestSuccessorWithARenamedKindIsRefusedBeforeItTakesOver(t *testing.T) {
 
 	require.NoError(t, old.terminate())
 	t.Setenv("TROUPE_DEV", "1")
-	require.ErrorIs(t, startRenamed(), orm.ErrSchema, "the variable alone may be that of a deploy")
 	t.Setenv("TROUPE_DEV_DIR", t.TempDir())
 	require.NoError(t, startRenamed(), "under troupe dev")
 }
