@@ -115,6 +115,15 @@ func TestDeletionHasGracePeriod(t *testing.T) {
 	})
 }
 
+func TestInfoReportsEndOfGracePeriod(t *testing.T) {
+	run(t, 1, account.Config{}, func(t *testing.T, w *world) {
+		ann := w.introduce("annabel")
+		require.False(t, w.must("delete", fields{"token": ann.Token, "password": password}).Account.GraceOver)
+		require.Equal(t, 200, w.admin("POST", "act", fields{"do": "erase", "id": ann.Account.ID}).Status)
+		require.True(t, w.must("info", fields{"token": ann.Token}).Account.GraceOver)
+	})
+}
+
 // A later Closed event would activate the player, whose handler may write its document.
 func TestErasureClosesAnInterruptedSession(t *testing.T) {
 	run(t, 1, account.Config{}, func(t *testing.T, w *world) {

@@ -44,6 +44,8 @@ type Account struct {
 	Ban *Ban `json:"ban,omitempty"`
 	// EraseAt is the end of the grace period, if a deletion is requested.
 	EraseAt time.Time `json:"eraseAt,omitzero"`
+	// GraceOver is true if the deletion can no longer be cancelled.
+	GraceOver bool `json:"graceOver,omitempty"`
 
 	HasPassword bool `json:"hasPassword"`
 	// EmailConfirmed is true if the player has used a token that was sent to Email, or an operator has set Email.
@@ -301,6 +303,9 @@ func (r *record) account() Account {
 	}
 	if r.banned() {
 		a.Ban = new(*r.Ban)
+	}
+	if !r.EraseAt.IsZero() {
+		a.GraceOver = r.graceOver(r.clock.Confirmed())
 	}
 	return a
 }

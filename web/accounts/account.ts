@@ -21,6 +21,7 @@ export interface Account {
   bannedBy?: string;
   bannedWhy?: string;
   eraseAt?: string;
+  graceOver?: boolean;
 }
 
 export interface Found { kind: string; accounts: Account[]; graceHours: number }

@@ -91,7 +91,7 @@ export function Actions({ of: a, graceHours, place, children }: { of: Account; g
       },
     });
   };
-  const hidden: Partial<Record<Verb, boolean>> = { unban: !a.ban, signout: a.devices.length === 0 || !canSignIn(a), delete: !!a.eraseAt, undelete: !a.eraseAt };
+  const hidden: Partial<Record<Verb, boolean>> = { unban: !a.ban, signout: a.devices.length === 0 || !canSignIn(a), delete: !!a.eraseAt, undelete: !a.eraseAt || !!a.graceOver };
   const verbs = (Object.keys(RIGHTS) as Verb[]).filter((verb) => !hidden[verb] && may(place, RIGHTS[verb]));
   const buttons = (inMenu: boolean): JSX.Element[] => verbs.filter((verb) => IN_MENU.has(verb) === inMenu)
     .map((verb) => <button key={verb} class={DESTRUCTIVE.has(verb) ? "danger" : ""} onClick={() => open(verb)}>{t(verb)}…</button>);

@@ -252,7 +252,43 @@ try {
     await ann.reload();
     await ends(ann, "<b>speed hack</b>");
     await look(ann, "banned");
+  });
+
+  await step("the page notices the end of a ban, and offers no cancellation of an erasure", async () => {
+    await ann.clock.install();
+    await ann.reload();
+    await ends(ann, "<b>speed hack</b>");
+    await operate(ann, { do: "unban" });
+    await ann.clock.fastForward(60_000);
+    await ends(ann, "You can play again.");
+    await look(ann, "unbanned");
+    await ann.click("text=Play here");
+    await shows(ann, "miners", 3);
+    await ann.waitForSelector("#member");
+    await operate(ann, { do: "erase" });
+    await ann.waitForSelector("#reason:text-is('This account is being deleted.'), #refused:visible"); // the erasure can be faster
+    assert.ok(await ann.isHidden("#undelete"));
+    await look(ann, "erased");
     await ann.close();
+  });
+
+  await step("an old tab does not act on the account that another tab has switched to", async () => {
+    const old = await open(browser, await dev.url(), "#invitation", desktop);
+    await submit(old, "register", { name: "Tabby", password });
+    await shows(old, "name", "Tabby");
+    const second = await old.context().newPage();
+    await second.goto(old.url());
+    await ends(old, "another window");
+    await second.click("#signout");
+    await second.waitForSelector("#invitation");
+    await second.click("#dig");
+    await shows(second, "gold", 1);
+    await submit(old, "delete", { password });
+    await old.waitForSelector("#problem:has-text('Nothing was changed')");
+    await shows(old, "player", await second.textContent("#player"));
+    await shows(old, "gold", 1); // a deleted account cannot play
+    await look(old, "switched");
+    await old.context().close();
   });
 
   await step("a guest who is reset by the support chooses a name", async () => {

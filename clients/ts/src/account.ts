@@ -52,9 +52,11 @@ export interface AccountInfo {
   devices: { id: string; used: string; provider?: string }[];
   ban?: { reason: string; until?: string };
   eraseAt?: string;
+  /** Whether it is too late to cancel the deletion. */
+  graceOver?: boolean;
 }
 
-/** The server's refusal of an action. The message is for the player, and code names the cause, such as "taken". */
+/** The refusal of an action. The message is for the player, and code names the cause, such as "taken". */
 export class AccountError extends Error {
   /** retryAfter is the time to wait before the next attempt, in milliseconds, or 0 if the server has named none. */
   constructor(text: string, readonly code: string, readonly status: number, readonly retryAfter = 0) { super(text); this.name = "AccountError"; }
@@ -128,6 +130,7 @@ export class Account {
   private readonly server: string;
   private readonly tokens: Tokens;
   private last: Promise<unknown> = Promise.resolve();
+  private pinned: number | undefined; // the ID of an account, or 0 for no account
 
   constructor(options?: AsyncAccountOptions);
   constructor(options?: AccountOptions); // ConstructorParameters gives the last signature
@@ -147,6 +150,12 @@ export class Account {
     await this.tokens.load();
     return this.token;
   }
+
+  /**
+   * Binds do and export to the account of the present token, or to the account that do switches to. They fail with
+   * the code "switched" while the storage has another account, because another tab has signed in or out.
+   */
+  pin(): void { this.pinned = accountOf(this.token); }
 
   /**
    * For Options.login. Without a valid token, it returns to a token that the server has refused earlier and
@@ -174,15 +183,23 @@ export class Account {
    */
   do(action: string, request: AccountRequest = {}): Promise<AccountInfo | undefined> {
     return this.inOrder(async () => {
-      const sent = this.token, { token, account } = await this.act(action, { ...request, token: sent });
-      if (token && typeof token === "string" && ISSUING.includes(action)) this.token = token;
-      if (token === "" && action === "signout" && this.token === sent) this.token = ""; // unless another tab has a new one
+      const sent = this.pinnedToken(), { token, account } = await this.act(action, { ...request, token: sent });
+      const isIssued = typeof token === "string" && token !== "" && ISSUING.includes(action), isRevoked = token === "" && action === "signout";
+      if (isIssued) this.token = token;
+      if (isRevoked && this.token === sent) this.token = ""; // unless another tab has a new one
+      if ((isIssued || isRevoked) && this.pinned !== undefined) this.pinned = accountOf(token);
       return account;
     });
   }
 
   /** Returns all data of the account as JSON text. */
-  export(): Promise<string> { return this.inOrder(async () => (await this.act("export", { token: this.token })).text); }
+  export(): Promise<string> { return this.inOrder(async () => (await this.act("export", { token: this.pinnedToken() })).text); }
+
+  private pinnedToken(): string {
+    const token = this.token;
+    if (this.pinned === undefined || this.pinned === accountOf(token)) return token;
+    throw new AccountError("another window has switched the account; reload this page", "switched", 0);
+  }
 
   private inOrder<T>(run: () => Promise<T>): Promise<T> {
     const result = this.last.then(async () => {

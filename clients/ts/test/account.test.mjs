@@ -288,3 +288,18 @@ test("loadToken reads an asynchronous storage without a request", async () => {
   site.override = () => assert.fail("a request");
   assert.equal(await site.open("/dig/").loadToken(), "1.SECRET");
 });
+
+test("a pinned tab does not act on the account that another tab has switched to", async () => {
+  const site = new Site(), tab = site.open("/dig/"), other = site.open("/dig/");
+  await tab.login();
+  tab.pin();
+  await tab.do("guest");
+  await tab.do("info"); // the pin follows the tab's own switch
+  const queued = tab.do("delete");
+  other.token = "77.OTHER";
+  await assert.rejects(queued, { code: "switched" });
+  await assert.rejects(tab.export(), { code: "switched" });
+  assert.doesNotMatch(site.received.dig, /OTHER/);
+  other.token = "";
+  await assert.rejects(tab.do("register"), { code: "switched" });
+});

@@ -8,6 +8,8 @@ import { describeEnding } from "./ending.js";
 
 /** @typedef {import("@troupe/client").AccountInfo} AccountInfo */
 
+const RECHECK = 10_000; // milliseconds between two checks of a ban or a deletion
+
 /** @type {(id: string) => HTMLElement} */
 const $ = (id) => document.getElementById(id);
 
@@ -36,6 +38,10 @@ let proofProvider;
 /** Why the session has ended. @type {string | undefined} */
 let ending;
 
+/** The account that the page shows. @type {AccountInfo | undefined} */
+let shown;
+let isPinned = false, recheck;
+
 /** @type {(notice: string, problem?: string) => void} */
 function report(notice, problem = "") {
   $("notice").textContent = notice;
@@ -43,8 +49,18 @@ function report(notice, problem = "") {
   if (notice || problem) $("messages").scrollIntoView?.({ block: "nearest" });
 }
 
+/** Reloads the page, which then reports the message. @type {(notice?: string, problem?: string) => void} */
+function reload(notice = "", problem = "") {
+  history.replaceState({ notice, problem }, "");
+  $("account").inert = true;
+  location.reload();
+}
+
 /** @type {(err: Error) => void} */
-export const showProblem = (err) => report("", explain(err));
+export function showProblem(err) {
+  if (err.code === "switched") reload("", "Nothing was changed, because another window has switched the account. This page now shows that account.");
+  else report("", explain(err));
+}
 
 /**
  * Returns the account, or undefined if the server refuses the token. Never erase that token: it is a
@@ -63,24 +79,36 @@ export function showSession({ state, why }) {
   if (!["connected", "resumed", "ended"].includes(state)) return;
   if (state === "ended") ending = why;
   if ($("problem").textContent === NO_RESPONSE) report("");
-  showAccount();
+  if (!isPinned) account.pin(); // the page keeps one account until it is reloaded, whatever other windows store
+  isPinned = true;
+  showAccount(state === "connected");
 }
 
 /** Shows who is playing. After a failure, the next connection repeats it. */
-async function showAccount() {
-  let info;
+async function showAccount(isNewLogin = false) {
   try {
-    info = await loadAccount();
-    $("ended").hidden = ending === undefined || !info;
-    showForms(info);
-    $("address").textContent = await describeAddress(info);
+    shown = await loadAccount();
+    $("ended").hidden = ending === undefined || !shown;
+    showForms(shown);
+    $("address").textContent = await describeAddress(shown);
   } catch (err) {
     console.warn(err);
+    if (err.code === "switched") {
+      if (isNewLogin) return reload("Another window has switched the account."); // the new session belongs to that account
+      shown = undefined;
+    }
     $("ended").hidden = ending === undefined;
   }
-  $("reason").textContent = $("ended").hidden ? "" : describeEnding(ending, info);
-  $("undelete").hidden = !info?.eraseAt;
-  $("resume").hidden = Boolean(info?.eraseAt || info?.ban);
+  showEnding();
+}
+
+function showEnding() {
+  const reason = $("ended").hidden ? "" : describeEnding(ending, shown), isLocked = Boolean(shown?.eraseAt || shown?.ban);
+  if ($("reason").textContent !== reason) $("reason").textContent = reason; // a screen reader announces each change
+  $("undelete").hidden = !shown?.eraseAt || Boolean(shown.graceOver);
+  $("resume").hidden = isLocked;
+  clearTimeout(recheck);
+  if (isLocked) recheck = setTimeout(showAccount, RECHECK);
 }
 
 /** Shows the forms that the player can use. @param {AccountInfo} [info] */
@@ -166,9 +194,7 @@ async function submit(form, action, proof) {
     await showAccount();
     report(notice ?? "");
   } else {
-    history.replaceState({ notice }, ""); // the next page shows it
-    $("account").inert = true;
-    location.reload();
+    reload(notice);
   }
 }
 
@@ -219,8 +245,8 @@ $("account").onclick = (event) => { if (event.detail > 1 && event.target.matches
 $("messages").onclick = () => report(""); // on a small screen, a message covers other parts
 $("resume").onclick = () => location.reload();
 globalThis.onhashchange = followLink;
-if (history.state?.notice) {
-  report(history.state.notice);
+if (history.state?.notice !== undefined) {
+  report(history.state.notice, history.state.problem);
   history.replaceState(null, "");
 }
 followLink();
