@@ -61,7 +61,7 @@ export async function perform(action: Action): Promise<void> {
 export function actionButton(text: string, action?: Action): HTMLButtonElement {
   const onclick = (e: MouseEvent) => {
     const isEnterInField = e.detail === 0 && document.activeElement instanceof HTMLInputElement && !action;
-    const isRepeated = e.detail === 2 || (isBusy() && !isEnterInField);
+    const isRepeated = e.detail > 1 || (isBusy() && !isEnterInField);
     if (isRepeated) e.preventDefault();
     else if (action) void perform(action);
   };

@@ -6,7 +6,7 @@ import { actionButton, actions, perform, type Action } from "./action.js";
 import { $, el } from "./dom.js";
 import type { Ending } from "./ending.js";
 import { rescueFocus } from "./keyboard.js";
-import { account, connection, gameView, inGame, isComputer, nameOf, player, playerView } from "./server.js";
+import { changeAccount, connection, gameView, inGame, isComputer, nameOf, player, playerView } from "./server.js";
 import { words } from "./words.js";
 
 const form = $("card") as HTMLFormElement;
@@ -58,11 +58,13 @@ function ended(ending: Ending): HTMLElement[] {
     case "outdated":
       return [title(words.outdated), submit(words.reload, reload)];
     case "unknownAccount":
-      return [title(words.refused), submit(words.newGuest, () => account.do("guest").then(reload))];
+      return [title(words.refused), submit(words.newGuest, () => changeAccount("guest"))];
+    case "erasing":
+      return [title(words.erasing), submit(words.newGuest, () => changeAccount("guest"))];
     case "banned":
       return [title(ending.until ? words.bannedUntil(ending.until) : words.banned), el("p", {}, ending.reason), submit(words.tryAgain, reload)];
     case "deleted":
-      return [title(words.deleted(ending.at)), submit(words.undelete, () => account.do("undelete").then(reload))];
+      return [title(words.deleted(ending.at)), submit(words.undelete, () => changeAccount("undelete"))];
     case "other":
       return [title(words.ended), submit(words.tryAgain, reload)];
   }
@@ -123,13 +125,13 @@ function drawMembers(): void {
   }));
 }
 
-/** drawCard rebuilds the form only when its type changes, so that the inputs keep the focus. */
+/** drawCard rebuilds the form only when its type or the ending changes, so that the inputs keep the focus. */
 export function drawCard(): void {
-  const next = chooseCard();
+  const next = chooseCard(), key = JSON.stringify([next, connection.ending]);
   form.hidden = next === "none";
   drawMembers();
-  if (next !== shown) {
-    shown = next;
+  if (key !== shown) {
+    shown = key;
     entersCode &&= next === "join";
     asksToGiveUp &&= next === "giveUp";
     actions.problem = playerView.state.at.expired && (next === "home" || next === "party") ? words.expired : "";

@@ -5,7 +5,7 @@
 import { AccountError, type Account } from "@troupe/client";
 
 export type Ending =
-  | { cause: "elsewhere" | "outdated" | "unknownAccount" | "other" }
+  | { cause: "elsewhere" | "outdated" | "unknownAccount" | "erasing" | "other" }
   | { cause: "banned"; reason: string; until: Date | undefined }
   | { cause: "deleted"; at: Date };
 
@@ -14,7 +14,8 @@ export async function findEnding(why: string, account: Account): Promise<Ending>
   if (why === "replaced by another login" || why === "already connected") return { cause: "elsewhere" };
   if (why === "protocol version") return { cause: "outdated" };
   try {
-    const { ban, eraseAt } = (await account.do("info"))!;
+    const { ban, eraseAt, graceOver } = (await account.do("info"))!;
+    if (graceOver) return { cause: "erasing" };
     if (ban) return { cause: "banned", reason: ban.reason, until: ban.until ? new Date(ban.until) : undefined };
     if (eraseAt) return { cause: "deleted", at: new Date(eraseAt) };
   } catch (err) {

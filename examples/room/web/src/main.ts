@@ -81,7 +81,7 @@ function drawClock(): void {
 const buttons = Array.from({ length: COLOURS }, (_, colour) => el("button", {
   type: "button", className: `c${colour}`, title: words.colours[colour]!,
   onclick: (e) => {
-    if (e.detail === 2) return; // a double click is one move, even if the next turn begins at once
+    if (e.detail > 1) return; // a double click is one move, even if the next turn begins at once
     picking = true;
     hovered = -1;
     ask(game.pick(gameView.state.moves, colour).catch((err) => { picking = false; throw err; }));

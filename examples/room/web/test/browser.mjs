@@ -197,12 +197,14 @@ async function run(browser) {
     await fitsSmallPhones(bob, "home");
   });
 
-  await step("the second click of a double click does not press the next screen's button", async () => {
+  await step("the later clicks of a triple click do not press the next screen's button", async () => {
     await ann.click("text=Enter a code");
     await idle(ann);
     await ann.hover("text=Back");
-    await ann.mouse.down({ clickCount: 2 });
-    await ann.mouse.up({ clickCount: 2 });
+    for (const clickCount of [2, 3]) {
+      await ann.mouse.down({ clickCount });
+      await ann.mouse.up({ clickCount });
+    }
     assert.ok(await ann.isVisible("#code"));
     const label = await ann.evaluate(async () => { // a double tap, whose clicks both count as the first
       for (let i = 0; i < 2; i++) {
@@ -384,6 +386,22 @@ async function run(browser) {
     await both("refused", second, bob);
     await bob.tap("#card > button");
     await bob.waitForSelector("#name");
+  });
+
+  await step("an old tab does not replace the guest that another tab has created", async () => {
+    await ann.reload();
+    await ann.click("text=Play as a new guest");
+    await ann.waitForSelector("#name");
+    const { id } = await accountOf(ann);
+    await second.click("text=Play as a new guest");
+    await second.waitForSelector("#name");
+    assert.equal((await accountOf(second)).id, id);
+  });
+
+  await step("an erased account cannot be kept", async () => {
+    await post(`${adminURL}accounts/act`, { id: (await accountOf(bob)).id, why: "a test", do: "erase" });
+    await bob.waitForSelector("text=Play as a new guest");
+    await shot(bob, "erased-phone");
   });
   for (const page of [ann, bob]) assert.deepEqual(page.problems, []);
 }
