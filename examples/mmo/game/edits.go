@@ -9,7 +9,8 @@ import (
 	"maps"
 )
 
-// CheckEdit refuses an edit of the body while a line has it (G7), and of the belongings, which the ledger must follow (G6).
+// CheckEdit refuses an edit of the body while a line has it (G7), of the belongings, which the ledger must follow (G6),
+// and of the fields that other actors have a copy of.
 func (d *PlayerData) CheckEdit(next *PlayerData) error {
 	changesBelongings := next.Gold != d.Gold || !maps.Equal(next.Bag, d.Bag)
 	changesLedger := next.Trades != d.Trades || next.Ledger.Open != d.Ledger.Open ||
@@ -17,6 +18,12 @@ func (d *PlayerData) CheckEdit(next *PlayerData) error {
 	switch {
 	case changesBelongings || changesLedger:
 		return errors.New("gold and items must match the ledger; call Grant instead")
+	case next.Name != d.Name:
+		return errors.New("the name is the player's login, and cannot change; the player can create a character with another name")
+	case next.Guild != d.Guild:
+		return errors.New("the guild has its own list of members; call JoinGuild or LeaveGuild instead")
+	case d.Line != "" && next.Look != d.Look:
+		return errors.New("the line has the look of a player in the world; edit after the logout")
 	case d.Line != "" && next.body() != d.body():
 		return errors.New("the line has the position and the health of a player in the world; call Teleport, or edit after the logout")
 	}

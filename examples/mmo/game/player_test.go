@@ -20,3 +20,12 @@ func TestMixed(t *testing.T) {
 	require.Greater(t, len(phases), 500)
 	require.Len(t, seen, looks)
 }
+
+func TestEditOfCopiedFieldIsRefused(t *testing.T) {
+	online := PlayerData{Name: "Ann", Line: "a"}
+	require.ErrorContains(t, online.CheckEdit(&PlayerData{Name: "Zora", Line: "a"}), "login")
+	require.ErrorContains(t, online.CheckEdit(&PlayerData{Name: "Ann", Line: "a", Guild: "foo"}), "JoinGuild")
+	require.ErrorContains(t, online.CheckEdit(&PlayerData{Name: "Ann", Line: "a", Look: 3}), "after the logout")
+	offline := PlayerData{Name: "Ann"}
+	require.NoError(t, offline.CheckEdit(&PlayerData{Name: "Ann", Look: 3}))
+}

@@ -5,6 +5,7 @@ package game
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/troupe-go/troupe"
@@ -23,7 +24,7 @@ func (z *Zone) OnActivate(context.Context) error {
 		return err
 	}
 	if _, ok := z.content.Tables().Zones[z.ID()]; !ok {
-		return ErrNotThere
+		return fmt.Errorf("the table Zones has no zone %d", z.ID())
 	}
 	return nil
 }

@@ -15,7 +15,7 @@ type Action = () => Promise<unknown>;
 export function ActionButton({ action, ...props }: { action?: Action } & ComponentProps<"button">) {
   const click = (e: MouseEvent) => {
     const isEnterInField = e.detail === 0 && document.activeElement instanceof HTMLInputElement && !action;
-    const isRepeated = e.detail === 2 || (world.pending.busy && !isEnterInField);
+    const isRepeated = e.detail > 1 || (world.pending.busy && !isEnterInField);
     if (isRepeated) e.preventDefault();
     else if (action) void world.perform(action);
   };

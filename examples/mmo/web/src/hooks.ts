@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-import { useEffect, useReducer } from "preact/hooks";
+import { useEffect, useReducer, useState } from "preact/hooks";
 import { world } from "./world";
 
 const POLL_EVERY = 2000; // milliseconds
@@ -28,12 +28,18 @@ export function useDraft(key: string, initial = ""): [string, (text: string) => 
   return [world.drafts.get(key) ?? initial, set];
 }
 
-/** usePoll calls load at once, and again while the component is shown. The next call repeats a failed one. */
-export function usePoll(load: () => Promise<unknown>): void {
+/** usePoll calls load at once, and again while the component is shown. It returns whether the last call has failed. */
+export function usePoll(load: () => Promise<unknown>): boolean {
+  const [failed, setFailed] = useState(false);
   useEffect(() => {
     let timer: ReturnType<typeof setTimeout> | undefined, stopped = false;
     const poll = async () => {
-      if (!document.hidden) await load().catch(console.info);
+      if (!document.hidden) {
+        await load().then(() => setFailed(false), (err) => {
+          console.info(err);
+          setFailed(true);
+        });
+      }
       if (!stopped) timer = setTimeout(poll, POLL_EVERY);
     };
     void poll();
@@ -42,4 +48,5 @@ export function usePoll(load: () => Promise<unknown>): void {
       clearTimeout(timer);
     };
   }, []);
+  return failed;
 }

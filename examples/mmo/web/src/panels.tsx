@@ -14,13 +14,13 @@ const effect = (w: Ware) =>
 
 const Price = ({ gold }: { gold: bigint }) => <span class="gold"><Glyph name="coin" />{String(gold)}</span>;
 
-const Loading = () => <p class="dim">Loading…</p>;
+const Loading = ({ failed }: { failed: boolean }) => <p class="dim">{failed ? "The server cannot show this now. The page keeps trying." : "Loading…"}</p>;
 
 export function BagPanel({ world }: Props) {
-  usePoll(() => world.refreshWares());
+  const failed = usePoll(() => world.refreshWares());
   const bag = world.bag();
   if (bag.length === 0) return <p class="dim">Empty. Slimes leave jelly behind, wolves pelts.</p>;
-  if (world.wares.size === 0) return <Loading />;
+  if (world.wares.size === 0) return <Loading failed={failed} />;
   return (
     <ul class="wares">
       {bag.map((item) => {
@@ -40,8 +40,8 @@ export function BagPanel({ world }: Props) {
 }
 
 export function ShopPanel({ world }: Props) {
-  usePoll(() => world.refreshWares());
-  if (world.wares.size === 0) return <Loading />;
+  const failed = usePoll(() => world.refreshWares());
+  if (world.wares.size === 0) return <Loading failed={failed} />;
   return (
     <>
       <ul class="wares">
@@ -59,12 +59,12 @@ export function ShopPanel({ world }: Props) {
 }
 
 function Inbox({ world }: Props) {
-  usePoll(() => world.refreshMail());
+  const failed = usePoll(() => world.refreshMail());
   useEffect(() => {
     world.newMail = 0;
     world.changed();
   }, [world.newMail]);
-  if (!world.letters) return <Loading />;
+  if (!world.letters) return <Loading failed={failed} />;
   if (world.letters.length === 0) return <p class="dim">No letters.</p>;
   return (
     <ul class="letters">
@@ -113,11 +113,11 @@ export function GoldInput({ gold, setGold, ...props }: { gold: string; setGold: 
 
 function OwnGuild({ world }: Props) {
   const [guild, setGuild] = useState<{ name: string; members: string[] }>();
-  usePoll(async () => setGuild({ name: await world.player!.guildName(), members: await world.player!.guildMembers() }));
-  if (!guild?.name) return <Loading />;
+  const failed = usePoll(async () => setGuild({ name: await world.player!.guildName(), members: await world.player!.guildMembers() }));
+  if (!guild) return <Loading failed={failed} />;
   return (
     <>
-      <p>You belong to <b>{guild.name}</b>.</p>
+      {guild.name ? <p>You belong to <b>{guild.name}</b>.</p> : <p>Your guild does not exist. Leave it to join another one.</p>}
       <ul class="names">{guild.members.map((m) => <li key={m}>{m}</li>)}</ul>
       <ActionButton class="quiet" action={() => world.player!.leaveGuild()}>Leave</ActionButton>
     </>
@@ -143,11 +143,11 @@ function RankRow({ place, standing, isOwn }: { place: number | bigint; standing:
 
 export function RankPanel({ world }: Props) {
   const [top, setTop] = useState<Standing[]>(), [place, setPlace] = useState<bigint>();
-  usePoll(async () => {
+  const failed = usePoll(async () => {
     setTop(await world.player!.ranking());
     setPlace(await world.player!.rankPlace());
   });
-  if (!top) return <Loading />;
+  if (!top) return <Loading failed={failed} />;
   const { id, name } = world.self!, { level, xp } = world.sheet.state;
   const isBelow = place !== undefined && place > top.length && !top.some((s) => s.id === id);
   return (

@@ -140,12 +140,14 @@ async function settled(page) {
   return page.evaluate(async () => Number((await window.world.player.sheet()).gold));
 }
 
-/** slowDoubleClick lets the first click's action end before the second click. */
-async function slowDoubleClick(page, selector) {
+/** slowTripleClick lets the first click's action end before the other clicks. */
+async function slowTripleClick(page, selector) {
   await page.click(selector);
   await settled(page);
-  await page.mouse.down({ clickCount: 2 });
-  await page.mouse.up({ clickCount: 2 });
+  for (const clickCount of [2, 3]) {
+    await page.mouse.down({ clickCount });
+    await page.mouse.up({ clickCount });
+  }
 }
 
 async function operate(url, path, body) {
@@ -324,6 +326,13 @@ async function run(url, browser) {
     await bob.waitForSelector("#get.confirmed");
     await shot(ann, "trade");
     await shot(bob, "trade-phone");
+    for (const [width, height] of [[568, 320], [667, 375], [320, 568], [390, 844]]) {
+      await bob.setViewportSize({ width, height });
+      await bob.waitForFunction((width) => innerWidth === width, width);
+      await shot(bob, `trade-${width}x${height}`);
+      const isWhole = await bob.$eval("#trade-confirm", (e) => e.getBoundingClientRect().bottom <= e.closest(".panel").getBoundingClientRect().bottom);
+      assert.ok(isWhole, `Confirm is visible at ${width} x ${height}`);
+    }
     await bob.tap("#trade-confirm");
     for (const [page, gold, loaves] of [[ann, Number(before[0].gold) - 10, 4], [bob, Number(before[1].gold) + 10, 2]]) {
       await page.waitForFunction(() => window.world.sheet.state.trades === 1n);
@@ -347,9 +356,9 @@ async function run(url, browser) {
     await ann.click(".panel .close");
   });
 
-  await step("a double click buys, sells, sends and takes once", async () => {
+  await step("a double or triple click buys, sells, sends and takes once", async () => {
     let want = Number(gold);
-    for (const doubleClick of [(page, selector) => page.dblclick(selector), slowDoubleClick]) {
+    for (const doubleClick of [(page, selector) => page.dblclick(selector), slowTripleClick]) {
       await ann.click("#open-shop");
       await doubleClick(ann, "[data-buy='2']");
       assert.equal(await settled(ann), want -= 5);
@@ -366,7 +375,7 @@ async function run(url, browser) {
     await bob.tap("#open-mail");
     await bob.waitForSelector(".letters li:nth-child(2)");
     await shot(bob, "mail-phone");
-    await slowDoubleClick(bob, ".letters li:last-child button"); // the other letter moves under the pointer
+    await slowTripleClick(bob, ".letters li:last-child button"); // the other letter moves under the pointer
     assert.equal(await settled(bob), before + 100);
     await bob.tap(".panel .close");
   });
@@ -415,6 +424,24 @@ async function run(url, browser) {
     await ann.fill("[aria-label='Name of the guild']", "Höhlen-Ritter");
     await ann.dblclick("button:text-is('Found')");
     await ann.waitForSelector(".panel b:text-is('Höhlen-Ritter')");
+  });
+
+  await step("no panel stays at Loading after an error, or with a missing guild", async () => {
+    await ann.click(".panel .close");
+    await ann.evaluate(() => { window.world.player.guildName = () => Promise.reject(new Error("timeout")); });
+    await ann.click("#open-guild");
+    await ann.waitForSelector(".panel :text('The page keeps trying.')");
+    await ann.evaluate(() => { window.world.player.guildName = async () => ""; });
+    await ann.waitForSelector(".panel:has-text('Your guild does not exist.') button:text-is('Leave')");
+    await ann.evaluate(() => delete window.world.player.guildName);
+  });
+
+  await step("an operator changes a player's guild with the handlers", async () => {
+    const ref = `player/${await ann.evaluate(() => String(window.world.self.id))}`;
+    await operate(url, "api/call", { ref, method: "LeaveGuild" });
+    await ann.waitForSelector("[aria-label='Name of the guild']");
+    await operate(url, "api/call", { ref, method: "FoundGuild", args: ["Wardens"] });
+    await ann.waitForSelector(".panel b:text-is('Wardens')");
   });
 
   await step("the open ranking refreshes, and has the player's own place", async () => {
