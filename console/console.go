@@ -242,7 +242,7 @@ func (c *console) cluster(r *http.Request) (any, error) {
 		}
 	}
 	out.Events = c.watcher.events.ofCluster(r.Context(), out.Nodes)
-	out.Quorum = quorumOf(c.node.Quorum())
+	out.Quorum = quorumOf(c.node.Quorum(), out.Silent)
 	out.Builds = compare(out.Nodes)
 	out.Findings = Findings(&out)
 	return out, nil

@@ -43,6 +43,7 @@ const (
 	standsOut    = 4
 	slower       = 2    // times, of two builds
 	enoughSeen   = 100  // samples, to say so
+	failedLeast  = 5    // activations of a kind in 5 minutes; fewer can be mistyped IDs
 	churn        = 0.25 // actors that leave and come back, per second and active one
 	churnLeast   = 600  // of them in 5 minutes
 )

@@ -165,12 +165,15 @@ func drops(c *Cluster) []Finding {
 
 func activations(c *Cluster) []Finding {
 	return byKind(ongoing(sums(c, "activation_errors")), func(kind string, n int64) Finding {
+		if n < failedLeast {
+			return Finding{}
+		}
 		return Finding{
 			Rule: "activation", Weight: 72,
-			What: Text{fmt.Sprintf("%s cannot be activated.", kind), fmt.Sprintf("%s 无法激活。", kind)},
+			What: Text{fmt.Sprintf("Activations of %s fail.", kind), fmt.Sprintf("%s 激活失败。", kind)},
 			Why: Text{
-				fmt.Sprintf("OnActivate failed %s in 5 minutes: the usual cause is the database. The Faults screen shows the errors.", times(n)),
-				fmt.Sprintf("OnActivate 在 5 分钟内失败 %d 次，通常是数据库问题。“故障”中有错误信息。", n),
+				fmt.Sprintf("OnActivate failed %d times in 5 minutes. The Faults screen shows the actors and the errors.", n),
+				fmt.Sprintf("OnActivate 在 5 分钟内失败 %d 次。“故障”中有相关的 actor 和错误信息。", n),
 			},
 		}
 	})

@@ -72,7 +72,7 @@ func TestRules(t *testing.T) {
 			v.Name = "n4"
 			q.Voters = append(q.Voters, v)
 		}
-		return func(c *Cluster) { c.Quorum = quorumOf(q) }
+		return func(c *Cluster) { c.Quorum = quorumOf(q, nil) }
 	}
 	for _, test := range []struct {
 		rule, says string
@@ -155,7 +155,7 @@ func TestRules(t *testing.T) {
 		{"full", "Mailboxes of zone are full", count("drop_oldest", 12)},
 		{"expired", "Calls to zone time out", count("drop_expired", 12)},
 		{"poison", "zone cannot handle", count("drop_poison", 1)},
-		{"activation", "zone cannot be activated", count("activation_errors", 1)},
+		{"activation", "Activations of zone fail", count("activation_errors", 5)},
 		{"restless", "Actors of zone are repeatedly", func(c *Cluster) {
 			c.Nodes[0].Kinds[1].Counts = map[string]int64{"activations": 9000, "deactivations": 9000, "passivations": 9000}
 		}},
@@ -286,8 +286,24 @@ func TestPast(t *testing.T) {
 
 func TestConditionEndsWithRecovery(t *testing.T) {
 	c := healthy()
-	c.Nodes[0].Kinds[1].Counts = map[string]int64{"drop_expired": 4, "drop_full": 4, "activation_errors": 4}
+	c.Nodes[0].Kinds[1].Counts = map[string]int64{"drop_expired": 4, "drop_full": 4, "activation_errors": 40}
 	require.Empty(t, Findings(c))
+}
+
+func TestOneFailedActivationIsNoFinding(t *testing.T) {
+	c := healthy()
+	c.Nodes[0].Kinds[1].Counts, c.Nodes[0].Kinds[1].Lately = map[string]int64{"activation_errors": 1}, []string{"activation_errors"}
+	require.Empty(t, Findings(c))
+}
+
+func TestSilentVoterIsNotSpare(t *testing.T) {
+	var q troupe.Quorum
+	for _, name := range []string{"n1", "n2", "n3"} {
+		q.Voters = append(q.Voters, troupe.VoterStatus{Name: name, State: troupe.VoterVoting, Counts: true})
+	}
+	require.Equal(t, 1, quorumOf(q, []Silence{{Node: "n4"}}).Spare)
+	require.Zero(t, quorumOf(q, []Silence{{Node: "n1"}}).Spare)
+	require.Zero(t, quorumOf(q, []Silence{{Node: "n1"}, {Node: "n2"}}).Spare, "a failed query does not prove that the quorum is lost")
 }
 
 func TestMergeObservations(t *testing.T) {

@@ -14,11 +14,18 @@ import (
 )
 
 // quorumOf returns nil for a standalone node.
-func quorumOf(q troupe.Quorum) *Quorum {
+func quorumOf(q troupe.Quorum, silent []Silence) *Quorum {
 	if len(q.Voters) == 0 {
 		return nil
 	}
-	return &Quorum{Voters: q.Voters, Voting: q.Voting(), Needed: q.Needed(), Spare: q.Spare()}
+	spare := q.Spare()
+	for _, v := range q.Voters {
+		isSilent := slices.ContainsFunc(silent, func(s Silence) bool { return s.Node == v.Name })
+		if isSilent && v.State == troupe.VoterVoting && spare > 0 {
+			spare--
+		}
+	}
+	return &Quorum{Voters: q.Voters, Voting: q.Voting(), Needed: q.Needed(), Spare: spare}
 }
 
 // election is how long the voters may take to choose a leader when theirs is gone.

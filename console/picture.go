@@ -34,6 +34,7 @@ type Quorum struct {
 	Voting int                  `json:"voting"`
 	Needed int                  `json:"needed"`
 	// Spare is how many more voters the cluster can lose. It is negative if the quorum is lost.
+	// A voter that does not respond may have crashed, so it lowers Spare, but not below 0.
 	Spare int `json:"spare"`
 }
 

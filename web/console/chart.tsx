@@ -36,14 +36,16 @@ export function align(nodes: Series[], of: Figure): uPlot.AlignedData {
   return [times, ...by.map((m) => times.map((at) => (m.has(at) ? m.get(at) : m.get(at - STEP)) ?? null))];
 }
 
-/** The players of all nodes, as one series. A point has no players if a node of that time has no sample. */
-export function totalPlayers(nodes: Series[]): Series {
+/** The players of all nodes. The sum has a gap where a node of that time has no sample, and a second series then gives a lower bound. */
+export function totalPlayers(nodes: Series[]): Series[] {
   const [times, ...players] = align(nodes, (p) => p.players ?? null), [, ...sizes] = align(nodes, (p) => p.nodes ?? 0);
-  const sum = (i: number): number | undefined => {
+  const sums = Array.from(times, (at, i) => {
     const known = players.flatMap((values) => values[i] ?? []), size = Math.max(...sizes.map((values) => values[i] ?? 0));
-    return known.length < size ? undefined : known.reduce((total, n) => total + n, 0);
-  };
-  return { name: t("allNodes"), history: Array.from(times, (at, i) => ({ at, players: sum(i), rate: 0, cpu: 0, wait: 0, heap: 0 })) };
+    return { at, players: known.reduce((total, n) => total + n, 0), isComplete: known.length >= size, rate: 0, cpu: 0, wait: 0, heap: 0 };
+  });
+  const total = { name: t("allNodes"), history: sums.map((p) => (p.isComplete ? p : { ...p, players: undefined })) };
+  const hasGaps = sums.slice(1).some((p) => !p.isComplete); // the nodes take their first samples seconds apart
+  return hasGaps ? [total, { name: t("atLeast"), history: sums }] : [total];
 }
 
 /** The node whose last values stand out: twice the median of the others, and over the limit. */

@@ -10,7 +10,7 @@ import { Chart, totalPlayers } from "./chart";
 import { brief } from "./messages";
 import { movePlan } from "./move";
 import { Silent } from "./trouble";
-import type { Build, Busy, Cluster, Finding, Kind, Quorum, Text } from "./types";
+import type { Build, Busy, Cluster, Finding, Kind, Quorum, Silence, Text } from "./types";
 import { t } from "./words";
 
 type Links = Pick<Place, "actor">;
@@ -59,10 +59,13 @@ function margin({ spare, voting, needed }: Quorum): string {
   return say(`The cluster can lose ${spare} ${spare === 1 ? "voter" : "voters"}.`, `集群还可以失去 ${spare} 个投票节点。`);
 }
 
-const Voters = ({ quorum }: { quorum: Quorum }): JSX.Element => (
+const Voters = ({ quorum, silent }: { quorum: Quorum; silent: Silence[] }): JSX.Element => (
   <section class="voters" aria-label={t("voters")}>
     <b class={quorum.spare < 0 || (quorum.spare === 0 && quorum.voters.length > 1) ? "bad" : ""}>{margin(quorum)}</b>
-    <ul>{quorum.voters.map((v) => <li key={v.name} class={v.state === "voting" ? "" : "bad"}>{v.name} <small>{t(v.leader ? "leader" : v.state)}</small></li>)}</ul>
+    <ul>{quorum.voters.map((v) => {
+      const isSilent = v.state !== "down" && silent.some((s) => s.node === v.name), state = v.leader ? "leader" : v.state;
+      return <li key={v.name} class={v.state === "voting" && !isSilent ? "" : "bad"}>{v.name} <small>{t(isSilent ? "silent" : state)}</small></li>;
+    })}</ul>
   </section>
 );
 
@@ -127,19 +130,19 @@ const Changed = ({ all }: { all: Cluster }): JSX.Element => (
 );
 
 export function ClusterScreen({ all, stale, past, about, place, theme }: { all: Cluster; stale: boolean; past: Cluster | undefined; about: About; place: Links; theme: Theme }): JSX.Element {
-  const nodes = past?.nodes ?? [], total = totalPlayers(nodes);
+  const nodes = past?.nodes ?? [], players = totalPlayers(nodes);
   return (
     <>
       {!stale && <Findings found={all.findings} place={place} about={about} />}
-      {!stale && all.quorum && <Voters quorum={all.quorum} />}
+      {!stale && all.quorum && <Voters quorum={all.quorum} silent={all.silent} />}
       <div class="grid">
         <div>
           <Panel title={t("hour")} note={nodes[0]?.history[0] && `${clock(nodes[0].history[0].at * 1000)} – ${clock(all.at)}`}>
             {nodes.length > 0 && !nodes.some((n) => n.history.length > 1) && <p class="empty">{t("young")}</p>}
             {nodes.some((n) => n.history.length > 1) && <>
               {nodes.some((n) => n.players >= 0) && <>
-                <Chart title={t("online")} nodes={[total]} of={(p) => p.players ?? null} limit={Infinity} show={count} theme={theme} />
-                {total.history.slice(1).some((p) => p.players === undefined) && <p class="gaps">{t("gaps")}</p>}
+                <Chart title={t("online")} nodes={players} of={(p) => p.players ?? null} limit={Infinity} show={count} theme={theme} />
+                {players.length > 1 && <p class="gaps">{t("gaps")}</p>}
               </>}
               <Chart title={t("wait")} nodes={nodes} of={(p) => p.wait * 1000} limit={100} show={span} theme={theme} />
               <Chart title={t("cpu")} nodes={nodes} of={(p) => (p.cpu < 0 ? null : p.cpu * 100)} limit={80} show={(v) => `${v.toFixed(v < 10 ? 1 : 0)}%`} theme={theme} />

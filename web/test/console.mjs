@@ -193,15 +193,18 @@ async function run(url, browser) {
     await desk.waitForSelector(".chart:has-text('Players online') .legend:has-text('all nodes 1')");
     await shoot(desk, "console-charts");
   });
-  await step("the sum of the players is unknown without the samples of a node", async () => {
+  await step("without the response of a node, the players have a lower bound, and its vote is not shown as certain", async () => {
     const page = await open(browser, url, ".findings h1", desktop);
-    await page.route("**/api/cluster", async (route) => {
+    await page.route("**/api/cluster*", async (route) => {
       const cluster = await (await route.fetch()).json();
-      cluster.nodes[0].history = [];
+      cluster.silent = [{ node: cluster.nodes.shift().name, why: "timeout" }];
+      for (const node of cluster.nodes) node.history = [0, 15, 30].map((at) => ({ at, players: 10 + at, nodes: 3, rate: 0, cpu: 0, wait: 0, heap: 0 }));
       await route.fulfill({ json: cluster });
     });
     await page.reload();
-    await page.waitForSelector(".chart:has-text('Players online') .legend:has-text('all nodes unknown')");
+    await page.waitForSelector(".chart:has-text('Players online') .legend:has-text('all nodes unknown'):has-text('at least 80')");
+    await page.waitForSelector(".voters li.bad:has-text('not responding')");
+    await look(page, "console-lower-bound");
     await page.unrouteAll({ behavior: "wait" });
     await page.close();
   });
