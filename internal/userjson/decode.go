@@ -48,6 +48,19 @@ func (d decoder) isStandard(l *layout) bool {
 
 func (d decoder) value(data []byte, v reflect.Value) error {
 	l := layoutOf(v.Type())
+	err := d.byLayout(data, v, l)
+	if err == nil || l.former == nil {
+		return err
+	}
+	former := reflect.New(v.Type()).Elem()
+	if d.byLayout(data, former, l.former) != nil {
+		return err
+	}
+	v.Set(former)
+	return nil
+}
+
+func (d decoder) byLayout(data []byte, v reflect.Value, l *layout) error {
 	d.depth++
 	switch kind := v.Kind(); {
 	case !l.reachesWrapper && d.isInMessage, d.namesFloats && l.reachesFloat && v.CanFloat():

@@ -46,7 +46,7 @@ func (e encoder) noteNonstandard() {
 
 // isStandard reports whether encoding/json can write all of v.
 func (e encoder) isStandard(v reflect.Value) bool {
-	if holdsWrapper(v, 0) {
+	if holdsWrapper(e.argument(v), 0) {
 		return false
 	}
 	if !e.namesFloats || !layoutOf(v.Type()).reachesFloat {
@@ -57,6 +57,10 @@ func (e encoder) isStandard(v reflect.Value) bool {
 }
 
 func (e encoder) value(v reflect.Value) ([]byte, error) {
+	if !e.isAddressable && layoutOf(v.Type()).needsAddress {
+		e.noteNonstandard()
+		e.isAddressable = true
+	}
 	if e.isStandard(v) {
 		return e.standard(v)
 	}
@@ -84,10 +88,15 @@ func (e encoder) value(v reflect.Value) ([]byte, error) {
 }
 
 func (e encoder) standard(v reflect.Value) ([]byte, error) {
+	return json.Marshal(e.argument(v).Interface())
+}
+
+// argument returns v as encoding/json gets it.
+func (e encoder) argument(v reflect.Value) reflect.Value {
 	if e.isAddressable {
-		v = v.Addr()
+		return v.Addr()
 	}
-	return json.Marshal(v.Interface())
+	return v
 }
 
 func (e encoder) list(v reflect.Value) (_ []byte, err error) {
@@ -124,7 +133,11 @@ func (e encoder) entries(v reflect.Value) ([]byte, error) {
 // key returns a wrapper as a string.
 func (e encoder) key(v reflect.Value) (reflect.Value, error) {
 	data, err := e.value(copyOf(v))
-	if err == nil && (!isObject(data) || layoutOf(v.Type()).custom != nil) {
+	switch l := layoutOf(v.Type()); {
+	case err != nil, isObject(data) && l.custom == nil:
+	case l.written != nil && !hasText(l.written.embedded.typ): // the text is that of another field
+		data, err = l.written.nest(data)
+	default:
 		data, err = textOf(v)
 	}
 	return reflect.ValueOf(string(data)), err
@@ -154,20 +167,50 @@ func (e encoder) wrapper(v reflect.Value, w *wrapper) ([]byte, error) {
 		field := m.in(v, false)
 		return field.IsValid() && !field.IsZero()
 	}
-	if err != nil || !slices.ContainsFunc(w.own, isSet) {
-		return embedded, err
+	if err != nil {
+		return nil, err
 	}
-	own, err := e.object(v, w.own)
-	if err != nil || string(own) == "{}" {
-		return embedded, err
+	own := []byte("{}")
+	if slices.ContainsFunc(w.own, isSet) {
+		own, err = e.object(v, w.own)
 	}
-	if !w.canMerge(embedded) {
-		embedded, err = json.Marshal(map[string]json.RawMessage{w.embedded.name: embedded})
+	switch {
+	case err != nil:
+		return nil, err
+	case string(own) == "{}" && w.canStandAlone(embedded):
+		return embedded, nil
+	case string(own) == "{}":
+		return w.nest(embedded)
+	case !w.canMerge(embedded):
+		embedded, err = w.nest(embedded)
 		if err != nil {
 			return nil, err
 		}
 	}
 	return slices.Concat(embedded[:len(embedded)-1], []byte(","), own[1:]), nil
+}
+
+// nest returns an object with the embedded value as its only member.
+func (w *wrapper) nest(embedded []byte) ([]byte, error) {
+	return json.Marshal(rawObject{w.embedded.name: embedded})
+}
+
+// canStandAlone reports whether a decoder passes all of the embedded value to the embedded field.
+func (w *wrapper) canStandAlone(embedded []byte) bool {
+	var members rawObject
+	if len(w.own) == 0 || !isObject(embedded) || json.Unmarshal(embedded, &members) != nil {
+		return true
+	}
+	for name := range members {
+		if w.usesName(name) && !w.embeddedHas(name) {
+			return false
+		}
+	}
+	return true
+}
+
+func (w *wrapper) usesName(name string) bool {
+	return hasMember(w.own, name) || strings.EqualFold(name, w.embedded.name)
 }
 
 // canMerge reports whether the embedded value is an object whose members a decoder can tell from the wrapper's own.
@@ -177,7 +220,7 @@ func (w *wrapper) canMerge(embedded []byte) bool {
 		return false
 	}
 	for name := range members {
-		if hasMember(w.own, name) || strings.EqualFold(name, w.embedded.name) {
+		if w.usesName(name) {
 			return false
 		}
 	}

@@ -20,6 +20,12 @@ type layout struct {
 	message       *protomsg.Type // nil for other types, and for a message with JSON methods
 	written, read *wrapper       // nil unless that method is promoted, and omits fields or has a pointer to allocate
 	custom        *custom        // nil for most types
+	// former is not nil if the promoted unmarshal method is missing, or belongs to another field than the marshal
+	// method. read is then the same as written, and former has the wrapper with which earlier releases read the struct.
+	former *layout
+	// needsAddress is true if the type is only readable after a marshal method with a pointer receiver has written it.
+	// skipsMethod is true if encoding/json would get such a type without an address, here or below.
+	needsAddress, skipsMethod bool
 	// losesFields is true if encoding/json loses a field of this struct. reachesWrapper also covers the types in it.
 	losesFields, reachesWrapper    bool
 	reachesInterface, reachesFloat bool
@@ -51,19 +57,37 @@ func layoutOf(t reflect.Type) *layout {
 		return l.(*layout)
 	}
 	l := shallowLayout(t)
-	l.search(t, make(map[reflect.Type]bool))
+	l.needsAddress = needsAddress(t, l)
+	l.search(t, false, make(map[visit]bool))
+	if l.written != nil && (l.read == nil || l.read.embedded.index[0] != l.written.embedded.index[0]) {
+		l.former = new(*l)
+		l.read = l.written
+	}
 	layouts.Store(t, l)
 	return l
 }
 
-// search sets reachesWrapper, reachesInterface and reachesFloat for the types at and below t.
-func (l *layout) search(t reflect.Type, seen map[reflect.Type]bool) {
-	if seen[t] {
+func needsAddress(t reflect.Type, l *layout) bool {
+	// As a member, the embedded value is written by its method in either case.
+	isEmbedded := func(m member) bool { return l.written != nil && slices.Equal(m.index, l.written.embedded.index) }
+	return marshalers.hasPointerReceiver(t) && HasUnmarshaler(t) && !slices.ContainsFunc(l.members, isEmbedded)
+}
+
+type visit struct {
+	typ           reflect.Type
+	isAddressable bool
+}
+
+// search sets skipsMethod, reachesWrapper, reachesInterface and reachesFloat for the types at and below t.
+func (l *layout) search(t reflect.Type, isAddressable bool, seen map[visit]bool) {
+	if seen[visit{t, isAddressable}] {
 		return
 	}
-	seen[t] = true
+	seen[visit{t, isAddressable}] = true
+	inner := shallowLayout(t)
+	l.reachesWrapper = l.reachesWrapper || inner.losesFields
+	l.skipsMethod = l.skipsMethod || !isAddressable && needsAddress(t, inner)
 	if declaresMethod(t) {
-		l.reachesWrapper = l.reachesWrapper || customOf(t) != nil
 		return
 	}
 	switch t.Kind() {
@@ -72,15 +96,15 @@ func (l *layout) search(t reflect.Type, seen map[reflect.Type]bool) {
 	case reflect.Float32, reflect.Float64:
 		l.reachesFloat = true
 	case reflect.Map:
-		l.search(t.Key(), seen)
-		l.search(t.Elem(), seen)
-	case reflect.Pointer, reflect.Slice, reflect.Array:
-		l.search(t.Elem(), seen)
+		l.search(t.Key(), false, seen)
+		l.search(t.Elem(), false, seen)
+	case reflect.Pointer, reflect.Slice:
+		l.search(t.Elem(), true, seen)
+	case reflect.Array:
+		l.search(t.Elem(), isAddressable, seen)
 	case reflect.Struct:
-		inner := shallowLayout(t)
-		l.reachesWrapper = l.reachesWrapper || inner.losesFields
 		for _, m := range inner.members {
-			l.search(m.typ, seen)
+			l.search(m.typ, isAddressable, seen)
 		}
 	}
 }
@@ -203,13 +227,13 @@ func (m member) field(i int, t reflect.Type) reflect.StructField {
 	return reflect.StructField{Name: "F" + strconv.Itoa(i), Type: t, Tag: reflect.StructTag("json:" + strconv.Quote(tag))}
 }
 
-// holdsWrapper is layout.reachesWrapper, but also searches the values of interfaces. It is true for a cycle.
+// holdsWrapper is layout.reachesWrapper or skipsMethod, but also searches the values of interfaces. It is true for a cycle.
 func holdsWrapper(v reflect.Value, depth int) bool {
 	if !v.IsValid() {
 		return false
 	}
 	l := layoutOf(v.Type())
-	if l.reachesWrapper || depth > maxDepth {
+	if l.reachesWrapper || l.skipsMethod || depth > maxDepth {
 		return true
 	}
 	if !l.reachesInterface {

@@ -41,6 +41,12 @@ func (all methods) first(t reflect.Type) string {
 	return all[i].Method(0).Name
 }
 
+// hasPointerReceiver reports whether t lacks the method of *t that encoding/json calls.
+func (all methods) hasPointerReceiver(t reflect.Type) bool {
+	i := slices.IndexFunc(all, reflect.PointerTo(t).Implements)
+	return i >= 0 && !t.Implements(all[i])
+}
+
 // of returns the name of the method of *t that defines its form, or "".
 func (all methods) of(t reflect.Type) string {
 	if older := all.older().first(t); older != "" && all.inheritsNewer(t) {

@@ -53,6 +53,20 @@ type (
 		time.Time
 		N int
 	}
+	// Grade has exported fields, unlike Code.
+	Grade struct{ Cents int }
+	// graded has its marshal method from Price, and its older unmarshal method from Grade.
+	graded struct {
+		Price
+		Grade
+		N int
+	}
+	// Renamed writes a member that is not the name of its field.
+	Renamed struct{ V int }
+	counted struct {
+		Renamed
+		N int
+	}
 	starred struct {
 		HP    int `json:"hp★"`
 		Quote int `json:"it's"`
@@ -71,6 +85,18 @@ func (c Code) AppendText(b []byte) ([]byte, error) { return strconv.AppendInt(b,
 func (c *Code) UnmarshalText(b []byte) (err error) {
 	c.n, err = strconv.Atoi(string(b))
 	return err
+}
+
+func (g Grade) AppendText(b []byte) ([]byte, error) { return fmt.Append(b, g.Cents), nil }
+
+func (g *Grade) UnmarshalText(b []byte) error { return json.Unmarshal(b, &g.Cents) }
+
+func (r Renamed) MarshalJSONTo(e *jsontext.Encoder) error {
+	return jsonv2.MarshalEncode(e, struct{ N int }{r.V})
+}
+
+func (r *Renamed) UnmarshalJSONFrom(d *jsontext.Decoder) error {
+	return jsonv2.UnmarshalDecode(d, &struct{ N *int }{&r.V})
 }
 
 func (r receipt) MarshalJSON() ([]byte, error) { return json.Marshal([]any{r.Cents, r.Buyer}) }
@@ -103,6 +129,11 @@ func TestFormsOfEarlierReleases(t *testing.T) {
 		{receipt{Price{499}, ""}, `499`},
 		{moment{day, 1}, `{"Time":"@","N":1}`},
 		{moment{day, 0}, `"@"`},
+		{graded{Grade: Grade{6}}, `"6"`},
+		{struct {
+			Price
+			defaults
+		}{Price{499}, defaults{1}}, `{"Cents":499,"Level":1}`},
 		{[]starred{{1, 2, 3}}, `[{"HP":1,"Quote":2,"Other":3}]`},
 		{struct {
 			time.Time

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 
-// Package userjson is encoding/json for a game's values, such as events, tickets and room results. It differs in three ways:
+// Package userjson is encoding/json for a game's values, such as events, tickets and room results. It differs in four ways:
 // a panic in a method of the value is an error, embedding loses no field, and neither does a protobuf message (message.go).
+// A type with an unmarshal method, such as big.Int, is written by its pointer method even where it has no address.
 //
 // A wrapper is a struct that has its JSON or text methods only from an embedded field, such as struct{ time.Time; N int }.
 // encoding/json writes and reads only that field. This package has three forms:
@@ -10,7 +11,7 @@
 //	{"Time":"2026-01-31T00:00:00Z","N":1}  the embedded value is a member
 //	{"X":1,"Y":2,"N":1}                    the embedded value is an object, and the names do not collide
 //
-// As the key of a map, an object is quoted. Values without a wrapper or a message go to encoding/json unchanged.
+// As the key of a map, an object is quoted. All other values go to encoding/json unchanged.
 package userjson
 
 import (

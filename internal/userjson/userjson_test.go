@@ -67,6 +67,13 @@ type (
 		Below []*tree `json:",omitempty"`
 	}
 	faulty struct{}
+	// These have marshal methods with pointer receivers. encoding/json reads the fields of label.
+	rank   struct{ Level int }
+	label  struct{ Level int }
+	ranked struct {
+		rank
+		N int
+	}
 )
 
 func (o own) MarshalJSON() ([]byte, error)       { return json.Marshal(o.N) }
@@ -74,6 +81,9 @@ func (o *own) UnmarshalJSON(b []byte) error      { return json.Unmarshal(b, &o.N
 func (p Point) MarshalJSON() ([]byte, error)     { return json.Marshal(struct{ X int }(p)) }
 func (p *Point) UnmarshalJSON(b []byte) error    { return json.Unmarshal(b, (*struct{ X int })(p)) }
 func (d *defaults) UnmarshalJSON(b []byte) error { return json.Unmarshal(b, (*struct{ Level int })(d)) }
+func (r *rank) MarshalJSON() ([]byte, error)     { return json.Marshal(r.Level) }
+func (r *rank) UnmarshalJSON(b []byte) error     { return json.Unmarshal(b, &r.Level) }
+func (*label) MarshalText() ([]byte, error)      { return []byte("label"), nil }
 func (faulty) MarshalText() ([]byte, error)      { panic("faulty") }
 func (*faulty) UnmarshalText([]byte) error       { panic("faulty") }
 
@@ -116,6 +126,22 @@ var forms = []struct {
 	{struct{ receipt }{receipt{Price{499}, "Ann"}}, `[499,"Ann"]`},
 	{map[endpoint]*endpoint{{netip.IPv4Unspecified(), 1}: {netip.IPv4Unspecified(), 2}}, `{"0.0.0.0:1":"0.0.0.0:2"}`},
 	{moment{N: 1}, `1`},
+	{graded{Price{5}, Grade{6}, 7}, `{"Price":5,"Cents":6,"N":7}`},
+	{graded{Price: Price{5}}, `5`},
+	{map[graded]int{{Price: Price{5}}: 1}, `{"{\"Price\":5}":1}`},
+	{struct {
+		Price
+		defaults
+	}{Price{5}, defaults{1}}, `{"Price":5,"Level":1}`},
+	{counted{Renamed{5}, 0}, `{"Renamed":{"N":5}}`},
+	{counted{Renamed{5}, 1}, `{"Renamed":{"N":5},"N":1}`},
+	{*big.NewInt(5), `5`},
+	{struct{ B big.Int }{*big.NewInt(5)}, `{"B":5}`},
+	{struct{ big.Int }{*big.NewInt(5)}, `5`},
+	{&map[string][1]big.Int{"a": {*big.NewInt(5)}}, `{"a":[5]}`},
+	{amount{*big.NewInt(7), ""}, `{"Int":7,"Unit":""}`},
+	{ranked{rank{5}, 1}, `{"rank":5,"N":1}`},
+	{struct{ L label }{label{5}}, `{"L":{"Level":5}}`},
 	{starred{1, 2, 3}, `{"hp★":1,"it":2,"Other":3}`},
 	{hero{defaults{1}, "a"}, `{"Level":1,"Name":"a"}`},
 	{map[int][1]stamp{5: {{day, 1}}}, `{"5":[{"Time":"@","n":1}]}`},
@@ -133,6 +159,9 @@ func TestForms(t *testing.T) {
 			assert.NoError(t, unmarshal(data, got.Interface()), "%T", c.value)
 			assert.Equal(t, c.value, got.Elem().Interface())
 		}
+		event, _, err := userjson.MarshalSeparately(c.value)
+		require.NoError(t, err)
+		assert.Equal(t, string(data), string(event))
 		inInterface, err := userjson.Marshal(map[string]any{"a": c.value})
 		require.NoError(t, err)
 		assert.Equal(t, `{"a":`+string(data)+`}`, string(inInterface))
