@@ -53,8 +53,9 @@ type Options struct {
 	// DevSession identifies the "troupe dev" that runs the generator, if any. Its drafts may change.
 	DevSession string
 
-	checksGoGenerate bool // see checkVariable
-	withoutHistory   bool // for tests: do not read the lock files from git
+	goFile           string // which has the go:generate line, or ""
+	checksGoGenerate bool   // see checkVariable
+	withoutHistory   bool   // for tests: do not read the lock files from git
 }
 
 // checkVariable adds -check to a go:generate line if it is not empty. A game's test runs such a check at any
@@ -63,7 +64,7 @@ const checkVariable = "TROUPE_GEN_CHECK"
 
 // ParseFlags reads the command line behind "gen". Usage goes to w.
 func ParseFlags(args []string, w io.Writer) (Options, error) {
-	o := Options{DevSession: os.Getenv(lockhistory.SessionVariable), checksGoGenerate: os.Getenv(checkVariable) != ""}
+	o := Options{DevSession: os.Getenv(lockhistory.SessionVariable), goFile: os.Getenv("GOFILE"), checksGoGenerate: os.Getenv(checkVariable) != ""}
 	set := flag.NewFlagSet("troupe gen", flag.ContinueOnError)
 	set.SetOutput(w)
 	set.BoolVar(&o.Check, "check", o.checksGoGenerate, "write nothing; fail if a file is not up to date or the schema changed incompatibly")
@@ -143,6 +144,10 @@ func Run(ctx context.Context, o Options, stdout, stderr io.Writer) error {
 	err = finish(append(files, clients...), o)
 	if err == nil && !o.checksGoGenerate {
 		drafts.save(units, stderr)
+	}
+	mayHaveBundle := o.TS != "" && o.goFile != ""
+	if err == nil && o.Check && mayHaveBundle {
+		return checkBundles(ctx, o.goFile, o)
 	}
 	return err
 }

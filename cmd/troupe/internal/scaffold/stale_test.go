@@ -47,6 +47,14 @@ func TestStaleCodeFailsTheTestAndTheImage(t *testing.T) {
 
 	printed, err := run(`go generate -run "troupe gen" ./...`)
 	require.NoError(t, err, printed)
+	for _, check := range checks {
+		printed, err := run(check)
+		require.Error(t, err, check)
+		require.Contains(t, printed, "page/game.js is not up to date")
+	}
+
+	printed, err = run(`go generate -run esbuild ./...`)
+	require.NoError(t, err, printed)
 	backdate(t, dir)
 	for _, check := range checks {
 		printed, err := run(check)
@@ -58,6 +66,19 @@ func TestStaleCodeFailsTheTestAndTheImage(t *testing.T) {
 	require.Error(t, err)
 	require.Contains(t, printed, "//troupe:level from 1 to 9")
 }
+
+// fakeEsbuild copies its input. No module of this repository requires the real esbuild.
+const fakeEsbuild = `package main
+
+import "os"
+
+func main() {
+	data, err := os.ReadFile(os.Args[1])
+	if err != nil || os.WriteFile(os.Args[2][len("--outfile="):], data, 0o644) != nil {
+		os.Exit(1)
+	}
+}
+`
 
 // newGameInWorkspace writes the starter into a workspace with the modules of this repository. It has no git repository.
 func newGameInWorkspace(t *testing.T) (dir string) {
@@ -71,7 +92,9 @@ func newGameInWorkspace(t *testing.T) (dir string) {
 		return strconv.Quote(filepath.Join(root, strings.TrimSpace(module)))
 	})
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "go.work"), []byte(modules+"\nuse .\n"), 0o644))
-	require.NoError(t, os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module example.com/rpg\n\ngo "+goVersion+"\n"), 0o644))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module example.com/rpg\n\ngo "+goVersion+"\n\ntool example.com/rpg/esbuild\n"), 0o644))
+	require.NoError(t, os.Mkdir(filepath.Join(dir, "esbuild"), 0o755))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "esbuild", "main.go"), []byte(fakeEsbuild), 0o644))
 	return dir
 }
 
