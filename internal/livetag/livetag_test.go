@@ -3,6 +3,7 @@
 package livetag
 
 import (
+	"reflect"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -42,5 +43,20 @@ func TestParse(t *testing.T) {
 		} else if assert.NoError(t, err, c.tag) {
 			assert.Equal(t, c.want, got, c.tag)
 		}
+	}
+}
+
+func TestCheckSyntax(t *testing.T) {
+	for _, tag := range []reflect.StructTag{
+		``, ` live:"-"  troupe:",secret" `, `json:"k"live:"-"`, `json:"live" x-live:"a\"b" json:"c"`, `gorm: "id" form:delivery`,
+	} {
+		assert.NoError(t, CheckSyntax(tag))
+	}
+	for _, tag := range []reflect.StructTag{
+		`live: "-"`, `live :"-"`, `live:-`, `live:'-'`, `live="-"`, `live:"-`, `live:"\-"`, `Live:"-"`, `troupe: ",secret"`, `orm: "-"`,
+		`json:"k",troupe:",secret"`, `json:"k";live:"-"`, `json:"k"，live:"-"`, "json:\"k\"\tlive:\"-\"", `json:k live:"-"`,
+		`json:"k live:"-"`, `troupe:"3" troupe:",secret"`,
+	} {
+		assert.Error(t, CheckSyntax(tag), tag)
 	}
 }

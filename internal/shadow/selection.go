@@ -111,16 +111,24 @@ func (s *typeSurvey) visit(t reflect.Type) {
 			if f.Tag.Get("live") != "" || show.Secret(f.Tag) {
 				s.problem = fmt.Sprintf("%v.%s: a live tag or the option secret cannot work inside a protobuf message: keep the value outside of the message", t, f.Name)
 			}
+			s.checkSyntax(t, f.Name, f.Tag)
 			s.visit(f.Type)
 		}
 	case t.Kind() == reflect.Struct:
 		for f := range t.Fields() {
 			s.visitField(t, f)
+			s.checkSyntax(t, f.Name, f.Tag)
 		}
 	case hasElements(t):
 		s.visit(t.Elem())
 	}
 	s.isOuter[t] = false
+}
+
+func (s *typeSurvey) checkSyntax(owner reflect.Type, field string, tag reflect.StructTag) {
+	if err := livetag.CheckSyntax(tag); err != nil {
+		s.problem = fmt.Sprintf("%v.%s: %v", owner, field, err)
+	}
 }
 
 func (s *typeSurvey) visitField(owner reflect.Type, f reflect.StructField) {

@@ -71,3 +71,14 @@ func TestSelectionOmitsACycle(t *testing.T) {
 	require.ErrorContains(t, err, "cycle")
 	require.Equal(t, []Update{{Field: "Gold", Value: 1, Who: "all"}}, updates)
 }
+
+func TestMalformedTagIsRefused(t *testing.T) {
+	inner := reflect.StructOf([]reflect.StructField{{Name: "Answer", Type: reflect.TypeFor[string](), Tag: `live: "-"`}})
+	for _, held := range []reflect.Type{inner, reflect.SliceOf(inner), reflect.PointerTo(inner)} {
+		outer := reflect.StructOf([]reflect.StructField{{Name: "Quiz", Type: held, Tag: `live:"all,whole"`}})
+		_, err := CompileSight(outer)
+		require.ErrorContains(t, err, ".Answer: malformed struct tag")
+		_, err = Select(outer)
+		require.ErrorContains(t, err, ".Answer: malformed struct tag")
+	}
+}

@@ -238,6 +238,9 @@ func eachNumbered(t reflect.Type, path string, fn func(sf reflect.StructField, n
 		sf := t.Field(i)
 		tag := sf.Tag.Get("troupe")
 		at := path + "." + sf.Name
+		if err := livetag.CheckSyntax(sf.Tag); err != nil {
+			return typeError(at, err.Error())
+		}
 		if !sf.IsExported() || tag == "-" {
 			if wantsLive(sf) {
 				return &TypeError{Path: strings.TrimPrefix(at, "."), Problem: "has a live tag, but is hidden from clients: export the field and remove any `troupe:\"-\"` tag"}

@@ -191,3 +191,42 @@ func TestMistakesInEvents(t *testing.T) {
 		}
 	}
 }
+
+func TestMalformedTagsAreRefused(t *testing.T) {
+	t.Parallel()
+	const game = `package game
+
+import (
+	"context"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/orm"
+)
+
+type Quiz struct{ Answer string %#q }
+
+type Data struct{ Quiz %s }
+
+type Player struct {
+	troupe.Actor
+	Doc orm.Doc[Data]
+}
+
+var _, _ = context.Background(), orm.Document[Data]("player")
+
+%s
+`
+	w := newWorkspace(t, nil)
+	for _, use := range []struct{ stored, code, want string }{
+		{"Quiz", "", "Quiz.Answer"},
+		{"int", "//troupe:live 1\ntype View struct{ All []Quiz `live:\"all,whole\"` }", "View.All[].Answer"},
+		{"int", "//troupe:live 1\ntype View struct{ Last Quiz `live:\"all\"` }", "View.Last.Answer"},
+		{"int", "func (*Player) Ask(context.Context) (q Quiz, err error) { return }", "Quiz.Answer: type string"},
+		{"int", `func (p *Player) Ask(context.Context) error { return troupe.PublishDurable(p, "asked", Quiz{}) }`, "Quiz.Answer"},
+	} {
+		w.write("game/game.go", fmt.Sprintf(game, `json:"k",troupe:",secret"`, use.stored, use.code))
+		if _, err := w.gen("./game"); err == nil || !strings.Contains(err.Error(), use.want+": malformed struct tag") {
+			t.Errorf("%+v: got %v", use, err)
+		}
+	}
+}

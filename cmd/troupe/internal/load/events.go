@@ -32,7 +32,7 @@ func (s *scanner) events(ctx context.Context, dir string) (stored.Events, error)
 	}
 	events := make(stored.Events)
 	for _, publisher := range append([]*scanner{s}, components...) {
-		for _, use := range eventUses(publisher.pkg) {
+		for _, use := range s.eventUses(publisher.pkg) {
 			if !use.reads || publisher == s {
 				events.Add(use.name, use.reads, use.shape)
 			}
@@ -47,7 +47,7 @@ func (s *scanner) events(ctx context.Context, dir string) (stored.Events, error)
 	}
 	consumers, err := loadWithText(ctx, s.pkg.Module, `"`+queuePath+`"`, "./...")
 	for _, pkg := range consumers {
-		for _, use := range eventUses(pkg) {
+		for _, use := range s.eventUses(pkg) {
 			isCovered := events[use.name] != nil || locked.Events[use.name] != nil
 			if use.reads && isCovered {
 				events.Add(use.name, true, use.shape)
@@ -64,7 +64,7 @@ type eventUse struct {
 	shape *stored.Shape
 }
 
-func eventUses(pkg *packages.Package) (found []eventUse) {
+func (s *scanner) eventUses(pkg *packages.Package) (found []eventUse) {
 	for _, file := range pkg.Syntax {
 		for node := range ast.Preorder(file) {
 			call, ok := node.(*ast.CallExpr)
@@ -77,10 +77,21 @@ func eventUses(pkg *packages.Package) (found []eventUse) {
 			}
 			name := (&optionReader{pkg: pkg}).text(call.Args[len(call.Args)-2])
 			name = cmp.Or(name, types.TypeString(pointee(t), (*types.Package).Name))
-			found = append(found, eventUse{name, reads, stored.EventShape(pointee(t), pkg.Types, pkg.Fset)})
+			found = append(found, eventUse{name, reads, s.eventShape(t, pkg)})
 		}
 	}
 	return found
+}
+
+// eventShape returns the JSON form of a type that pkg uses.
+func (s *scanner) eventShape(t types.Type, pkg *packages.Package) *stored.Shape {
+	shape, errs := stored.EventShape(pointee(t), pkg.Types, pkg.Fset)
+	for _, e := range errs {
+		if !s.errs.hasLine(e.Pos.Filename, e.Pos.Line) { // a type can have several uses
+			s.errs.add(e.Pos, "%s: %v", e.Field, e.Err)
+		}
+	}
+	return shape
 }
 
 // eventType returns the type that a call publishes or reads, and nil for other calls.

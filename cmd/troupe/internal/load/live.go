@@ -162,6 +162,9 @@ func (v *viewScanner) numbered(st *types.Struct, path string, fn func(f *types.V
 	taken := make(map[int32]string)
 	for i := range st.NumFields() {
 		f, tag := st.Field(i), reflect.StructTag(st.Tag(i))
+		if err := livetag.CheckSyntax(tag); err != nil {
+			v.refuse(path+"."+f.Name(), "%v", err)
+		}
 		if !f.Exported() || tag.Get("troupe") == "-" {
 			if wantsLive(f, tag) {
 				v.refuse(path+"."+f.Name(), "has a live tag, but is hidden from clients: export the field and remove any `troupe:\"-\"` tag")

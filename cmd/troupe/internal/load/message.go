@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/model"
+	"github.com/troupe-go/troupe/internal/livetag"
 	"github.com/troupe-go/troupe/internal/ormtag"
 )
 
@@ -47,14 +48,18 @@ func (s *scanner) message(t types.Type, st *types.Struct, path string, pos token
 	for i := range st.NumFields() {
 		v := st.Field(i)
 		tag := reflect.StructTag(st.Tag(i)).Get("troupe")
-		if tag == "-" || v.Name() == "_" {
-			continue
-		}
-		place++
 		at, where := s.position(v.Pos()), short+"."+v.Name()
 		if foreign {
 			at = pos // the user's line, not the other package's
 		}
+		if err := livetag.CheckSyntax(reflect.StructTag(st.Tag(i))); err != nil {
+			failed = s.fail(at, where, v.Type(), err.Error())
+			continue
+		}
+		if tag == "-" || v.Name() == "_" {
+			continue
+		}
+		place++
 		if !v.Exported() {
 			failed = s.fail(at, where, v.Type(), "unexported fields have no encoding; export the field or tag it `troupe:\"-\"`")
 			continue

@@ -19,7 +19,7 @@ func (s *scanner) payloads() stored.Payloads {
 	payloads := make(stored.Payloads)
 	add := func(name string, t types.Type) {
 		if !types.IsInterface(t) { // which includes type parameters
-			payloads.Add(name, stored.EventShape(pointee(t), s.pkg.Types, s.fset))
+			payloads.Add(name, s.eventShape(t, s.pkg))
 		}
 	}
 	for _, t := range s.libraryInstances() {

@@ -114,15 +114,15 @@ func changedShapes(use string, old, now []*Shape) (problems []string) {
 }
 
 // EventShape returns the JSON form of an event's type, which the package home uses. A type that is not
-// encoded as an object with fixed members becomes the field "value".
-func EventShape(t types.Type, home *types.Package, fset *token.FileSet) *Shape {
+// encoded as an object with fixed members becomes the field "value". The errors are malformed tags.
+func EventShape(t types.Type, home *types.Package, fset *token.FileSet) (*Shape, []*FieldError) {
 	b := newShapeBuilder(home, fset)
 	b.shape.isEvent = true
 	if _, isStruct := t.Underlying().(*types.Struct); !isStruct || opaqueJSON(t) != "" {
 		t = types.NewStruct([]*types.Var{types.NewField(token.NoPos, home, "Value", t, false)}, []string{`json:"value"`})
 	}
 	b.shape.Root = b.structName(t, "Event")
-	return b.shape
+	return b.shape, b.errs
 }
 
 // opaqueJSON returns the type in a Shape of a value whose JSON the generator cannot know, or "".
@@ -146,6 +146,7 @@ func opaqueJSON(t types.Type) string {
 
 // addMembers adds the fields of a struct as encoding/json names them. embedding has the structs that embed it.
 func (b *shapeBuilder) addMembers(owner string, fields *types.Struct, embedding []*types.Struct) {
+	b.checkTags(owner, fields)
 	var promoted []*types.Struct
 	for i := range fields.NumFields() {
 		v, tag := fields.Field(i), reflect.StructTag(fields.Tag(i)).Get("json")

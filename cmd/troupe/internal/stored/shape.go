@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/tools/go/types/typeutil"
 
+	"github.com/troupe-go/troupe/internal/livetag"
 	"github.com/troupe-go/troupe/internal/ormtag"
 )
 
@@ -96,15 +97,32 @@ func ShapeOf(t types.Type, home *types.Package, fset *token.FileSet) (*Shape, er
 	b := newShapeBuilder(home, fset)
 	b.shape.Root = b.structName(t, "Document")
 	b.shape.findIdentities()
-	return b.shape, errors.Join(b.errs...)
+	var err error
+	for _, one := range b.errs {
+		err = errors.Join(err, one)
+	}
+	return b.shape, err
 }
+
+// A FieldError is a mistake in the declaration of a field.
+type FieldError struct {
+	Pos   token.Position
+	Field string // such as "Item.Name"
+	Err   error
+}
+
+// Error returns "file:line:column: field: cause".
+func (e *FieldError) Error() string { return fmt.Sprintf("%s: %s: %v", e.Pos, e.Field, e.Err) }
+
+// Unwrap returns e.Err.
+func (e *FieldError) Unwrap() error { return e.Err }
 
 type shapeBuilder struct {
 	shape *Shape
 	home  *types.Package
 	fset  *token.FileSet
 	names typeutil.Map // of the structs in shape
-	errs  []error
+	errs  []*FieldError
 }
 
 func newShapeBuilder(home *types.Package, fset *token.FileSet) *shapeBuilder {
@@ -192,6 +210,7 @@ func (b *shapeBuilder) structName(t types.Type, hint string) string {
 		b.addMembers(name, fields, nil)
 		return name
 	}
+	b.checkTags(name, fields)
 	if IsMessage(t) {
 		return name
 	}
@@ -200,10 +219,22 @@ func (b *shapeBuilder) structName(t types.Type, hint string) string {
 		v := fields.Field(i)
 		err := b.addField(name, v, fields.Tag(i), taken)
 		if err != nil && !errors.Is(err, errNotStorable) {
-			b.errs = append(b.errs, fmt.Errorf("%s: %s.%s: %w", b.fset.Position(v.Pos()), name, v.Name(), err))
+			b.refuse(name, v, err)
 		}
 	}
 	return name
+}
+
+func (b *shapeBuilder) checkTags(owner string, fields *types.Struct) {
+	for i := range fields.NumFields() {
+		if err := livetag.CheckSyntax(reflect.StructTag(fields.Tag(i))); err != nil {
+			b.refuse(owner, fields.Field(i), err)
+		}
+	}
+}
+
+func (b *shapeBuilder) refuse(owner string, field *types.Var, err error) {
+	b.errs = append(b.errs, &FieldError{b.fset.Position(field.Pos()), owner + "." + field.Name(), err})
 }
 
 func (s *Shape) unusedName(hint string) string {
