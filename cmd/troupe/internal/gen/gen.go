@@ -145,7 +145,7 @@ func Run(ctx context.Context, o Options, stdout, stderr io.Writer) error {
 	if err == nil && !o.checksGoGenerate {
 		drafts.save(units, stderr)
 	}
-	mayHaveBundle := o.TS != "" && o.goFile != ""
+	mayHaveBundle := o.checksGoGenerate && o.TS != "" && o.goFile != ""
 	if err == nil && o.Check && mayHaveBundle {
 		return checkBundles(ctx, o.goFile, o)
 	}
