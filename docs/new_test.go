@@ -43,7 +43,15 @@ func (s *shell) addFeature(file, botFlags string) string {
 	s.write("handler.txt", goBlock.FindStringSubmatch(string(readme))[1])
 	address := freeAddress(s.t)
 	s.env = append(s.env, "PORT=stray", "DATABASE_URL=stray") // troupe dev ignores them
-	return s.beside("go tool troupe dev -admin off -http "+address, `started() { for i in {1..3000}; do [ "$(grep -c HTTP: beside.log)" = $1 ] && break; sleep 0.2; done; }
+	return s.beside("go tool troupe dev -admin off -http "+address, `started() {
+			for i in {1..3000}; do
+				[ "$(grep -c HTTP: beside.log)" = $1 ] && return
+				grep -q 'the build has failed' beside.log && break
+				sleep 0.2
+			done
+			cat beside.log >&2
+			return 1
+		}
 		started 1
 		cat handler.txt >>`+file+`
 		started 2
