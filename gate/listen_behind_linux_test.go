@@ -479,7 +479,8 @@ func TestOwnPagesAreAllowed(t *testing.T) {
 	for _, row := range []struct{ listener, args, allowed, refused string }{
 		{"http", "-url https://Game.Example:443/dig/", "https://game.example", "http://game.example https://game.example:8443 https://other.example null"},
 		{"http", "-url https://game.example", "weapp://wechat-game-runtime 127.0.0.1", "https://html.itch.zone other.example"},
-		{"http", "-origins https://*.itch.zone/,http://[::1]:81", "https://html.itch.zone http://[::1]:81 http://localhost:7456", "https://html.itch.zone.example"},
+		{"http", "-origins https://*.itch.zone/,http://[::1]:81", "https://html.itch.zone http://[::1]:81", "https://html.itch.zone.example http://localhost:7456"},
+		{"http", "-dev -origins https://*.itch.zone/", "https://html.itch.zone http://localhost:7456", "https://html.itch.zone.example"},
 		{"gate-ws", "-url https://game.example -gate-ws-url wss://game.example:9000/", "https://game.example", "https://other.example"},
 		{"gate-ws", "-url https://game.example -gate-ws-url wss://ws.example/", "https://game.example https://ws.example", "http://ws.example"},
 		{"gate-ws", "-plain-text -gate-ws-url ws://game.example:9000/", "http://game.example:PORT http://127.0.0.1:PORT", "http://other.example:PORT file://"},

@@ -240,7 +240,8 @@ func TestDatabaseDown(t *testing.T) {
 				w.before.Store(&down)
 				const turns = 3000
 				for i := range turns {
-					w.run(1, edit(func(d *Data) { d.Gold++; d.Bag[0].UID = int64(1 + min(i, 500)/10) }))
+					time.Sleep(600 * time.Microsecond) // all turns precede the pause of the node's actors
+					require.NoError(t, w.call(1, edit(func(d *Data) { d.Gold++; d.Bag[0].UID = int64(1 + min(i, 500)/10) })))
 				}
 				late := time.Now()
 				w.run(1, earn(1))

@@ -221,7 +221,7 @@ func TestCrashOfWatchdogIsNoOutageOnNewNodes(t *testing.T) {
 	})
 }
 
-func TestStandaloneMatchContinuesWithoutItsDatabase(t *testing.T) {
+func TestStandaloneMatchWaitsForItsDatabase(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := &world{t: t, store: ormtest.NewMemory()}
 		w.store.Before = w.beforeSave
@@ -244,9 +244,11 @@ func TestStandaloneMatchContinuesWithoutItsDatabase(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		before := players[0].seesRace().Ticks
 		time.Sleep(time.Second)
-		assert.Greater(t, players[0].seesRace().Ticks, before)
-		assert.False(t, players[0].me().At.Paused)
+		assert.Equal(t, before, players[0].seesRace().Ticks)
+		assert.True(t, players[0].me().At.Paused)
 		time.Sleep(cards.BlitzMoveTime)
-		assert.Zero(t, players[1].seesTable().Turn, "the timeout waits")
+		w.down.Store(false)
+		require.Eventually(t, func() bool { return players[0].seesRace().Ticks > before && !players[0].me().At.Paused }, time.Minute, 100*time.Millisecond)
+		assert.Zero(t, players[1].seesTable().Turn, "the timeout has waited")
 	})
 }
