@@ -151,10 +151,10 @@ func (c *cell) restartNow() {
 		return
 	}
 	c.state = stateFresh
-	if len(c.extra().again) == 0 && c.kind.class != classVirtual {
-		c.restart()
-	}
 	c.resume()
+	if c.kind.class != classVirtual {
+		c.restart() // unless one of the messages has activated it
+	}
 }
 
 // fail is called on the turn with the cause of a failure.

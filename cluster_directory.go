@@ -583,11 +583,10 @@ func (c *cell) own(s *metastore.Session, epoch, disturbed uint64) {
 	c.where.Store(whereHere)
 	c.kind.node.cluster.reserved.use(c)
 	x.again = c.gather()
-	if c.kind.class == classStub && len(x.again) == 0 && c.turn != nil {
-		c.restart() // shards are activated without a message
-		return
-	}
 	c.resume()
+	if c.kind.class == classStub && c.turn != nil {
+		c.restart() // unless one of the messages has activated it; all of them may be stale
+	}
 }
 
 // goRemote makes the cell forward to the owner.

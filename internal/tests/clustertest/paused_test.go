@@ -67,6 +67,32 @@ func TestShardRestartsOnlyUnderALiveLease(t *testing.T) {
 	}
 }
 
+func (*restarting) Sleep(_ context.Context, d time.Duration) error {
+	time.Sleep(d)
+	return nil
+}
+
+// The messages that wait for the shard are addressed to the ended lease, so none of them activates it.
+func TestShardRestartsAfterOnlyStaleMessages(t *testing.T) {
+	cfg := troupetest.Config{Nodes: 3, Voters: 1, TTL: pauseTTL}
+	cfg.Roles = func(node int) []string { return []string{fmt.Sprint("role", node)} }
+	cfg.Kinds = func(int) []troupe.Kind {
+		return []troupe.Kind{troupe.Singleton[restarting]("restarting", troupe.Role("role1"))}
+	}
+	InCluster(t, cfg, func(t *testing.T, c *troupetest.Cluster, w *World) {
+		shard := troupe.ID("restarting", 0)
+		require.NoError(t, c.Node(2).Call(bg, shard, "Sleep", nil, time.Duration(0)))
+		require.NoError(t, c.Node(2).Send(shard, "Sleep", pauseTTL+time.Second))
+		require.NoError(t, c.Node(2).Send(shard, "Sleep", time.Duration(0)))
+		time.Sleep(time.Second)
+		c.Isolate(1)
+		time.Sleep(pauseTTL + time.Second)
+		c.Heal()
+		time.Sleep(2 * pauseTTL)
+		require.Len(t, w.Snapshot(), 2)
+	})
+}
+
 // caller is a reentrant actor on the node of its ID, modulo 10.
 type caller struct{ troupe.Actor }
 
