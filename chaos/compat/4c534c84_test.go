@@ -108,7 +108,7 @@ func (s site) harborConfigs(h *harness, build harborBuild) (configs []server.Con
 		h.check(err)
 		cfg.Store, err = s.open(h.ctx, s.address, s.tables)
 		h.check(err)
-		cfg.DataDir, cfg.Node.Logger = s.dir, h.logger()
+		cfg.DataDir, cfg.Node.Logger, cfg.Admin.Dev = s.dir, h.logger(), true
 		cfg.Node.Late = -1 // on a busy machine, logins would get "the server is full"
 		if len(voters) > 0 {
 			harbor.MakeVoter(&cfg, voters[i], voters, network)

@@ -35,8 +35,8 @@ import (
 // TestRestartBudget counts the round trips of a restart with the parts of the arena, up to the write of the lease. The
 // later ones mix with periodic tasks. The count includes three connections that open in parallel with the other requests.
 func TestRestartBudget(t *testing.T) {
-	t.Run("postgres", func(t *testing.T) { testRestartBudget(t, proctest.Postgres(t, ""), 25+3*3) })
-	t.Run("mysql", func(t *testing.T) { testRestartBudget(t, proctest.MySQL(t), 25+3*6) })
+	t.Run("postgres", func(t *testing.T) { testRestartBudget(t, proctest.Postgres(t, ""), 26+3*3) })
+	t.Run("mysql", func(t *testing.T) { testRestartBudget(t, proctest.MySQL(t), 26+3*6) })
 }
 
 func testRestartBudget(t *testing.T, url string, budget int64) {

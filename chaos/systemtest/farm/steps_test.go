@@ -73,7 +73,7 @@ func (o *operator) playContest() {
 	o.troupe("call " + contest + " Judge").succeeds()
 	bobReceives("judged")
 	o.awaitField("exhibitor/ann", "Ribbons", 3)
-	o.post("/troupe-rooms/abort", `{"ref": "`+contest+`", "why": "too late"}`).gives(`\{\}`)
+	o.post("/troupe-rooms/abort", `{"ref": "`+contest+`", "why": "too late"}`).gives(`the room has already ended`)
 	o.get("/troupe-rooms/show?ref=" + contest).gives(`"state":"ended"`)
 	o.troupe("audit " + contest).eventually(`AbortRoom.*too late`)
 	o.post("/troupe-rooms/remove", `{"ref": "`+contest+`", "player": "exhibitor/eve"}`).fails(`exhibitor/eve is not in`)
