@@ -40,16 +40,22 @@ func (r *clusterIndexes) isLacking(column string) bool {
 	return false
 }
 
-// join records the tables of a node, and forgets the nodes that are no longer members.
+// join records the tables of a node, and forgets the nodes that are no longer members. It changes nothing for a
+// recorded node whose columns are filled, because all nodes call it when a member has left.
 func (r *clusterIndexes) join(node string, tables []*Table, members []string) {
+	own := make(map[string]columnList)
+	for _, t := range tables {
+		own[t.Name] = columnsOf(t)
+	}
+	isRecorded := r.Nodes[node] != nil && maps.EqualFunc(r.Nodes[node], own, slices.Equal)
+	if isRecorded && len(columnsOf(tables...).without(r.Filled)) == 0 {
+		return
+	}
 	if r.Nodes == nil { // Open has filled the columns of the first node
 		r.Nodes, r.Filled = make(map[string]map[string]columnList), columnsOf(tables...)
 	}
 	maps.DeleteFunc(r.Nodes, func(name string, _ map[string]columnList) bool { return !slices.Contains(members, name) })
-	r.Nodes[node] = make(map[string]columnList)
-	for _, t := range tables {
-		r.Nodes[node][t.Name] = columnsOf(t)
-	}
+	r.Nodes[node] = own
 	r.Filled = slices.DeleteFunc(r.Filled, r.isLacking)
 }
 
