@@ -405,9 +405,6 @@ func (s *Server) Addresses() []Address {
 }
 
 func (s *Server) announceOwn() {
-	if s.cfg.Dev {
-		s.Announce("Mode", "development")
-	}
 	if s.public.listener != nil {
 		s.Announce("HTTP", s.public.url)
 	}
@@ -422,5 +419,8 @@ func (s *Server) announceOwn() {
 	}
 	if s.database != "" {
 		s.Announce("Database", s.database)
+	}
+	if s.cfg.Dev {
+		s.Announce("Mode", "development")
 	}
 }
