@@ -69,7 +69,7 @@ type (
 	}
 	starred struct {
 		HP    int `json:"hp★"`
-		Quote int `json:"it's"`
+		Quote int `json:"it's"` //nolint:staticcheck // Go 1.26 ignored this name
 		Other int `json:"'a'"`
 	}
 )

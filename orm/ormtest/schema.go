@@ -18,7 +18,7 @@ import (
 // recorded is generic and gets unnamed structs, because the schema record omits the library's own types.
 type recorded[T any] struct {
 	troupe.Actor
-	doc orm.Doc[T]
+	Doc orm.Doc[T]
 }
 
 // startBuild starts and stops a node with one kind and one document type.
