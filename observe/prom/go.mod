@@ -5,7 +5,7 @@ go 1.27.0
 require (
 	github.com/prometheus/client_golang v1.25.0
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270110050327-d046d3da32a5
+	github.com/troupe-go/troupe v0.0.0-20270110052918-efdb951d7104
 )
 
 require (

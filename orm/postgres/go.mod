@@ -5,7 +5,7 @@ go 1.27.0
 require (
 	github.com/jackc/pgx/v5 v5.14.1
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270110050327-d046d3da32a5
+	github.com/troupe-go/troupe v0.0.0-20270110052918-efdb951d7104
 	go.uber.org/goleak v1.3.0
 )
 
