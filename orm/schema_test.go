@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -19,6 +18,7 @@ import (
 	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/internal/jobtest"
 	"github.com/troupe-go/troupe/internal/private"
+	"github.com/troupe-go/troupe/internal/schema"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/bolt"
 	"github.com/troupe-go/troupe/orm/ormtest"
@@ -199,9 +199,9 @@ func (s *slowStore) LoadFence(ctx context.Context, table *orm.Table, key string,
 
 func TestNodesRecordTheirSchemasAtOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		const nodes, programs = 48, 4
+		const nodes, allPrograms = 48, 4
 		store := &slowStore{Memory: ormtest.NewMemory()}
-		startAll := func() {
+		startAll := func(programs int) {
 			var starts sync.WaitGroup
 			errs := make([]error, nodes)
 			for i := range nodes {
@@ -212,13 +212,16 @@ func TestNodesRecordTheirSchemasAtOnce(t *testing.T) {
 			starts.Wait()
 			require.NoError(t, errors.Join(errs...))
 		}
-		startAll()
-		record := store.Documents(identity.Table)[identity.SchemaKey]
-		require.Equal(t, 2*programs, strings.Count(record, `"kind`)-strings.Count(record, `"kinds"`), record)
+		startAll(allPrograms)
+		record, err := schema.Decode([]byte(store.Documents(identity.Table)[identity.SchemaKey]))
+		require.NoError(t, err)
+		require.Len(t, record.Kinds, allPrograms)
+		require.Len(t, record.Types["player"].Kinds, allPrograms)
 
+		startAll(1) // the record notes the latest build
 		store.reads.Store(0)
 		store.loads.Store(0)
-		startAll()
+		startAll(1)
 		require.EqualValues(t, nodes, store.reads.Load(), "an unchanged build reads once")
 		require.Zero(t, store.loads.Load(), "and writes nothing")
 	})
