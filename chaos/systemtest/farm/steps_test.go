@@ -165,6 +165,7 @@ func (o *operator) applyTables() {
 	o.writeFile("Crops.csv", cropTable(99))
 	o.troupe("tables apply Crops.csv -why typo").gives(`12 -> 99`)
 	o.get("/tables/rows.json?table=Crops").gives(`wheat.*99`)
+	o.get("/tables/download?name=Crops.csv").gives(`wheat.*99`)
 	o.troupe("tables undo -why mistake").gives(`99 -> 12.*active again`)
 	o.get("/tables/status.json").gives(`drought`)
 }
