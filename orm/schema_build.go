@@ -48,11 +48,12 @@ func newSchemaCheck(db *DB, kinds []troupe.KindInfo) *schemaCheck {
 
 // belongsToLibrary reports whether a public package of troupe declares t. A generic type can contain the game's types.
 func belongsToLibrary(t reflect.Type) bool {
-	path, isInModule := strings.CutPrefix(t.PkgPath(), reflect.TypeFor[troupe.Actor]().PkgPath())
+	path, hasPrefix := strings.CutPrefix(t.PkgPath(), reflect.TypeFor[troupe.Actor]().PkgPath())
 	hasGames := func(folder string) bool {
 		return slices.Contains([]string{"bench", "chaos", "examples", "internal"}, folder) || strings.HasSuffix(folder, "_test")
 	}
-	isPublic := isInModule && (path == "" || path[0] == '/') && !slices.ContainsFunc(strings.Split(path, "/"), hasGames)
+	isInModule := hasPrefix && (path == "" || path[0] == '/')
+	isPublic := isInModule && !slices.ContainsFunc(strings.Split(path, "/"), hasGames)
 	return isPublic && !strings.Contains(t.Name(), "[")
 }
 

@@ -73,7 +73,9 @@ func haveWholeValues(f *field, lines []string) bool {
 	isPartial := func(item string) bool { return len(splitCell(f, item, between, !f.holdsText())) != len(f.fields) }
 	for _, line := range lines {
 		items := splitCell(f, line, outer, !f.holdsText())
-		if inner == "" && len(items)%len(f.fields) != 0 || inner != "" && slices.ContainsFunc(items, isPartial) {
+		endsWithinValue := inner == "" && len(items)%len(f.fields) != 0
+		hasPartialValue := inner != "" && slices.ContainsFunc(items, isPartial)
+		if endsWithinValue || hasPartialValue {
 			return false
 		}
 	}

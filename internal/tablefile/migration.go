@@ -127,7 +127,9 @@ func isWestern(data []byte) bool {
 			}
 		}
 		run, inWord := data[start:i], isLetter(data, start-1) || isLetter(data, i)
-		if len(run) > 3 || letters > 2 || len(run) > 1 && !inWord && !bytes.Contains(run, []byte{0xa0}) {
+		isTooLong := len(run) > 3 || letters > 2
+		standsAlone := len(run) > 1 && !inWord && !bytes.Contains(run, []byte{0xa0})
+		if isTooLong || standsAlone {
 			return false
 		}
 	}

@@ -207,7 +207,8 @@ func (m *Memory) SwapToken(ctx context.Context, t *orm.Table, key string, was, n
 
 // Save implements orm.Store.
 func (m *Memory) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
-	isOfStart := len(groups) == 1 && len(groups[0]) == 1 && (groups[0][0].Key == identity.Key || groups[0][0].Key == identity.SchemaKey)
+	isOneRow := len(groups) == 1 && len(groups[0]) == 1
+	isOfStart := isOneRow && (groups[0][0].Key == identity.Key || groups[0][0].Key == identity.SchemaKey)
 	if m.Before != nil && !isOfStart {
 		if err := m.Before(ctx, groups); err != nil {
 			return nil, err

@@ -104,7 +104,8 @@ func (v *viewScanner) shown(st *types.Struct, path string, around livetag.Tag) (
 			return
 		}
 		v.audits = v.audits || tag.Audit
-		if m.Shape = v.value(f.Type(), path, livetag.ScopeOf(tag)); m.Shape == nil {
+		m.Shape = v.value(f.Type(), path, livetag.ScopeOf(tag))
+		if m.Shape == nil {
 			return
 		}
 		if tag.Who == livetag.Each && (m.Shape.Kind != model.ShownMap || m.Shape.Key.Kind != model.ShownText && !isInt64(f.Type())) {
@@ -255,7 +256,8 @@ func (v *viewScanner) value(t types.Type, path string, scope livetag.Scope) *mod
 	default:
 		return v.refuse(path, "type %s cannot be synchronized", types.TypeString(t, types.RelativeTo(v.pkg.Types)))
 	}
-	if out.Elem = v.value(elem, path+"[]", scope.OfElements()); out.Elem == nil {
+	out.Elem = v.value(elem, path+"[]", scope.OfElements())
+	if out.Elem == nil {
 		return nil
 	}
 	return out
