@@ -6,7 +6,7 @@ require (
 	github.com/nats-io/nats-server/v2 v2.15.4
 	github.com/nats-io/nats.go v1.56.0
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270110052918-efdb951d7104
+	github.com/troupe-go/troupe v0.0.0-20270110062833-bde58fcd7d4c
 	go.uber.org/goleak v1.3.0
 	pgregory.net/rapid v1.3.0
 )
