@@ -46,27 +46,37 @@ func logged(log *slog.Logger) func(context.Context, Entry) error {
 		h = node.Unwrap() // a node keeps its warnings for the faults page, which needs only Look
 	}
 	return func(ctx context.Context, e Entry) error {
-		about := []any{"id", e.ID, "user", e.User, "do", e.Do, "why", e.Why}
+		about := []any{"id", e.ID, "user", clip(e.User), "do", clip(e.Do), "why", clip(e.Why)}
 		if !e.Ref.IsZero() {
-			about = append(about, "actor", FormatRef(e.Ref))
+			about = append(about, "actor", clip(FormatRef(e.Ref)))
 		}
 		if e.Method != "" {
-			about = append(about, "method", e.Method)
+			about = append(about, "method", clip(e.Method))
 		}
 		if e.Detail != "" {
-			about = append(about, "detail", e.Detail)
+			about = append(about, "detail", clip(e.Detail))
 		}
 		text := "admin: action started"
 		switch {
 		case e.Error != "":
-			text, about = "admin: action failed", append(about, "err", e.Error)
+			text, about = "admin: action failed", append(about, "err", clip(e.Error))
 		case e.Done:
-			text, about = "admin: action completed", append(about, "outcome", e.Outcome, "took", e.Took)
+			text, about = "admin: action completed", append(about, "outcome", clip(e.Outcome), "took", e.Took)
 		}
 		line := slog.NewRecord(e.At, auditLevel(ctx, h), text, 0)
 		line.Add(about...)
 		return h.Handle(ctx, line)
 	}
+}
+
+// maxLoggedText limits each text of an entry in the log, in bytes. The stored audit log has the same limit.
+const maxLoggedText = 1 << 10
+
+func clip(text string) string {
+	if len(text) <= maxLoggedText {
+		return text
+	}
+	return strings.ToValidUTF8(text[:maxLoggedText], "") + "…"
 }
 
 // auditLevel is Info, unless h may drop such a record in Handle, as slog.MultiHandler does. It is then the lowest
