@@ -198,6 +198,8 @@ func (r *lossReport) code(c codec.Coder) {
 		}
 		c.Bool(3, &r.All)
 		c.Bool(4, &r.Gradual)
+		c.Numbers(5, &r.Viewers)
+		c.Duration(6, &r.Spread)
 	}
 }
 
@@ -243,6 +245,9 @@ func (m *movedSender) code(c codec.Coder) {
 	for c.Next() {
 		c.Text(1, &m.Node)
 		codec.Number(&c, 2, &m.Millis)
+		if codec.Pointer(&c, 3, &m.Source) {
+			m.Source.code(c.Element(3))
+		}
 	}
 }
 

@@ -113,8 +113,8 @@ func (c *Cluster) send(gate string, m *gateMessage) error {
 	switch {
 	case isTrackedEnd && errors.Is(err, troupe.ErrBackpressure): // the tracker repeats it
 		return nil
-	case err != nil && m.Loss == nil: // the tracker repeats a loss report
-		c.tracker.refused(gate, m.Number)
+	case err != nil:
+		c.tracker.refused(gate, m.Number, err)
 	}
 	return err
 }

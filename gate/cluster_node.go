@@ -68,6 +68,11 @@ func (b *nodeBackend) SessionChanged(ctx context.Context, e SessionEvent) error 
 	if !b.hasSession(player.Kind) {
 		return nil
 	}
+	if e.Change != Opened && e.Change.Renews() {
+		if c, joined := troupe.Service[*Cluster](b.node); joined {
+			return c.sendRenewal(e)
+		}
+	}
 	if e.Change != Opened {
 		return b.node.Send(player, SessionMethod, e)
 	}

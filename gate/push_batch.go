@@ -2,7 +2,12 @@
 
 package gate
 
-import "github.com/troupe-go/troupe"
+import (
+	"cmp"
+	"errors"
+
+	"github.com/troupe-go/troupe"
+)
 
 // A Batch collects events for many recipients and sends one message per gate. Use it in an
 // actor that pushes to many small groups at once, as a zone does in every tick. Each
@@ -28,6 +33,22 @@ type batchItem struct {
 	Event    int32    `troupe:"2"`
 	Volatile bool     `troupe:"3"`
 	Data     []byte   `troupe:"4"`
+}
+
+// recipients returns the sessions of each ordinary push, and those of each frame or snapshot of package live.
+func (a *batchArgs) recipients() (ordinary, viewers [][]uint64) {
+	for i := range a.Items {
+		switch item := &a.Items[i]; {
+		case item.Event == liveEvent:
+			if viewers == nil {
+				viewers = make([][]uint64, 0, len(a.Items)-i)
+			}
+			viewers = append(viewers, item.Sessions)
+		case !item.Volatile:
+			ordinary = append(ordinary, item.Sessions)
+		}
+	}
+	return ordinary, viewers
 }
 
 // maxBatchBytes bounds one message; what is added beyond it makes the next.
@@ -93,7 +114,7 @@ func (b *Batch) send(from troupe.Caller, gate string) {
 	args.From, args.Fence = p.From, p.Fence
 	c, err := clusterFor(from, gate)
 	if err == nil {
-		err = c.pushAnywhere(gate, &gateMessage{Batch: args})
+		err = c.sendBatch(gate, args)
 	}
 	if b.err == nil {
 		b.err = unlessNoSession(err)
@@ -102,6 +123,17 @@ func (b *Batch) send(from troupe.Caller, gate string) {
 	// reused.
 	clear(args.Items)
 	args.Items, b.bytes[gate] = args.Items[:0], 0
+}
+
+// sendBatch splits a batch that exceeds the node's MaxMessageBytes.
+func (c *Cluster) sendBatch(gate string, args *batchArgs) error {
+	err := c.pushAnywhere(gate, &gateMessage{Batch: args})
+	if len(args.Items) == 1 || gate == c.node.Name() || !errors.Is(err, troupe.ErrTooLarge) {
+		return err
+	}
+	first, second, half := *args, *args, len(args.Items)/2
+	first.Items, second.Items = args.Items[:half], args.Items[half:]
+	return cmp.Or(c.sendBatch(gate, &first), c.sendBatch(gate, &second))
 }
 
 // deliverBatch hands the events of a batch to the sessions here.

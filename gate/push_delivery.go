@@ -6,7 +6,9 @@ package gate
 
 import (
 	"context"
+	"errors"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"time"
 
@@ -16,10 +18,10 @@ import (
 // When the connection between two nodes breaks, messages that were sent
 // successfully can be lost. The sender therefore numbers its messages to each
 // gate, remembers their recipients, and periodically asks the gate which
-// numbers are missing. A lost command to end a session is sent again. A lost
-// push is not: its client is told that it has missed a push. If a lost message is
-// older than the last maxTracked, all clients of the gate are told. push_leaving.go
-// covers the end of the sender's or the gate's node.
+// numbers are missing. A lost command, such as the end of a session, is sent again.
+// A lost push is not: its client is told that it has missed a push. If a lost message is
+// older than the last maxTracked, all clients of the gate are told. push_renewal.go covers
+// the frames of package live, and push_leaving.go the end of the sender's or the gate's node.
 
 // deliveryQueryEvery is the interval between queries while messages to a gate
 // are unconfirmed. A query covers only messages that are at least that old.
@@ -51,6 +53,7 @@ type sentLog struct {
 	asking    bool            // a query is scheduled or in progress
 	silent    time.Time       // since when the gate has not responded
 	without   map[uint64]bool // by Member.Session: the gate's release does not support queries
+	losses    lossStreak      // of frames
 }
 
 // trackedMessage describes an unconfirmed message by what must be done if it is
@@ -58,6 +61,7 @@ type sentLog struct {
 type trackedMessage struct {
 	sessions []uint64     // whose clients miss a push
 	batch    [][]uint64   // the same, for each push of a batch
+	viewers  [][]uint64   // whose viewers are renewed, for each frame of package live in a batch
 	again    *gateMessage // to be sent again
 }
 
@@ -67,25 +71,35 @@ func (t *deliveryTracker) init() {
 
 // remember returns what must be done if m is lost. It reports false for a
 // message that needs no tracking, because it is repeated anyway, has a reply,
-// or is volatile.
+// or is a volatile push of the game.
 func remember(m *gateMessage) (u trackedMessage, ok bool) {
 	switch {
 	case m.Deliver != nil && !m.Deliver.Push.Volatile:
 		u.sessions = m.Deliver.Sessions
+		if p := &m.Deliver.Push; p.removesView() {
+			// The copy has no fence, because the actor's next instance does not know the viewer.
+			removal := Push{Event: p.Event, Data: p.kept().Data}
+			u.again = &gateMessage{Deliver: &deliverArgs{Sessions: slices.Clone(u.sessions), Push: removal}}
+		}
 	case m.Missed != nil:
 		u.sessions = []uint64{m.Missed.Session}
 	case m.End != nil:
 		u.again = &gateMessage{End: m.End}
 	case m.Loss != nil:
 		u.again = &gateMessage{Loss: m.Loss}
+	case m.Source != nil && m.Source.Change != OwnerEnded:
+		u.again = &gateMessage{Source: m.Source.repeated()}
 	case m.Batch != nil:
-		for i := range m.Batch.Items {
-			if item := &m.Batch.Items[i]; !item.Volatile {
-				u.batch = append(u.batch, item.Sessions)
-			}
-		}
+		u.batch, u.viewers = m.Batch.recipients()
 	}
-	return u, len(u.sessions) > 0 || len(u.batch) > 0 || u.again != nil
+	return u, len(u.sessions) > 0 || len(u.batch) > 0 || len(u.viewers) > 0 || u.again != nil
+}
+
+// removesView reports whether p is the push of package live that empties a mirror. No snapshot makes up for its loss.
+// A client ignores it if it has received a snapshot since.
+func (p *Push) removesView() bool {
+	const kindMask, kindGone = 3, 2 // see the header in package live
+	return p.Event == liveEvent && len(p.Data) > 0 && p.Data[0]&kindMask == kindGone
 }
 
 // number assigns a number to m and tracks it, if m needs tracking. It reports
@@ -119,17 +133,31 @@ func (t *deliveryTracker) number(gate string, nodeSession uint64, m *gateMessage
 	return ask
 }
 
-// refused stops tracking a message whose send has failed, because its sender
-// gets the error.
-func (t *deliveryTracker) refused(gate string, number uint64) {
+// refused handles a message whose send has failed. The caller reports its ordinary pushes. The
+// next query finds its frames and commands missing, unless the error is final for them.
+func (t *deliveryTracker) refused(gate string, number uint64, err error) {
 	if number == 0 {
 		return
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if tr := t.to[gate]; tr != nil && number >= tr.firstPending() {
-		tr.pending[number-tr.firstPending()] = trackedMessage{}
+	tr := t.to[gate]
+	if tr == nil || number < tr.firstPending() {
+		return
 	}
+	m := &tr.pending[number-tr.firstPending()]
+	m.sessions, m.batch = nil, nil
+	isEnd := m.again != nil && m.again.End != nil
+	if isEnd || errors.Is(err, troupe.ErrTooLarge) {
+		*m = trackedMessage{}
+	}
+}
+
+// spreadAfterLoss is lossStreak.add for a gate that has had tracked messages.
+func (t *deliveryTracker) spreadAfterLoss(gate string, sessions int) time.Duration {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.to[gate].losses.add(sessions, time.Now())
 }
 
 // first is the number of the oldest unconfirmed message.
@@ -276,6 +304,7 @@ func (c *Cluster) handleLost(gate string, lost []trackedMessage) {
 	for id, n := range missed {
 		_ = c.tell(gate, &gateMessage{Missed: &missedArgs{Session: id, Count: n}}) // a failure causes a loss report
 	}
+	c.reportLostFrames(gate, lost)
 }
 
 // arrivals has the message numbers that a gate has received from one sender.

@@ -30,6 +30,9 @@ type lossReport struct {
 	All bool `troupe:"3"`
 	// Gradual is All for a report that reaches every gate at once.
 	Gradual bool `troupe:"4"`
+	// Viewers are the sessions that have missed only frames of package live. The gate renews their viewers within Spread.
+	Viewers []uint64      `troupe:"5"`
+	Spread  time.Duration `troupe:"6"`
 }
 
 type missedPlayer struct {
@@ -83,6 +86,15 @@ func (c *Cluster) reportUndelivered(m *gateMessage) {
 	}
 	tracked, _ := remember(m)
 	c.reportTracked(tracked)
+	if m.Batch == nil || m.Number != 0 {
+		return
+	}
+	// The tracker does not have this batch. Its gate may be a member that this node does not know yet.
+	for i := range m.Batch.Items {
+		if item := &m.Batch.Items[i]; item.Event == liveEvent && !item.Volatile {
+			c.reportSessions(1, item.Sessions...)
+		}
+	}
 }
 
 func (c *Cluster) reportTracked(m trackedMessage) {
@@ -151,6 +163,7 @@ func (c *Cluster) broadcastLoss(report *lossReport) {
 // applyLoss tells the clients of g that a report names. It passes the report on for sessions that have
 // moved, because they may have been in transit when their new gate got the report.
 func (c *Cluster) applyLoss(g *Gate, report *lossReport) {
+	g.scheduleRenewals(report.Viewers, report.Spread)
 	sessions := slices.Clone(report.Sessions)
 	for _, p := range report.Players {
 		s, moved := g.current(p.Player), g.movedPlayer(p.Player)

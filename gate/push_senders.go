@@ -98,6 +98,8 @@ func (c *Cluster) noteHost(player troupe.Ref) {
 type movedSender struct {
 	Node   string `troupe:"1"`
 	Millis int64  `troupe:"2"` // from now to formerSender.until
+	// Source is set for a view or space that has the session as a viewer.
+	Source *sourceArgs `troupe:"3"`
 }
 
 // handOverSendersLocked returns the senders of a session that leaves this gate, and makes a scheduled loss report now.
@@ -110,8 +112,12 @@ func (s *session) handOverSendersLocked() []movedSender {
 		s.missLocked(1)
 	}
 	moved := []movedSender{{Node: s.g.cfg.Name, Millis: forwardFor.Milliseconds()}}
-	for i := range s.sources.list {
-		moved = append(moved, movedSender{Node: s.sources.list[i].Node})
+	for _, source := range s.sources.list {
+		m := movedSender{Node: source.Node}
+		if source.due.IsZero() {
+			m.Source = &source.sourceArgs
+		}
+		moved = append(moved, m)
 	}
 	c.listings.change(s.who.Player, func(e *listing) {
 		moved = append(moved, movedSender{Node: e.senders.host})
@@ -122,7 +128,7 @@ func (s *session) handOverSendersLocked() []movedSender {
 	return moved
 }
 
-// takeOverSenders records the senders of an admitted session that has come from another gate.
+// takeOverSenders records the senders and the sources of an admitted session that has come from another gate.
 func (g *Gate) takeOverSenders(s *session, moved []movedSender) {
 	c := g.directory()
 	if c == nil {
@@ -133,6 +139,13 @@ func (g *Gate) takeOverSenders(s *session, moved []movedSender) {
 			e.senders.add(m.Node, time.Now().Add(time.Duration(m.Millis)*time.Millisecond))
 		}
 	})
+	s.mu.Lock()
+	for _, m := range moved {
+		if m.Source != nil {
+			s.sources.note(m.Source, time.Now())
+		}
+	}
+	s.mu.Unlock()
 	if c.leaving.crashedWithin(releaseTimeout) { // the previous gate may not have known of the crash yet
 		s.miss(1)
 	}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 
-// Source tracking: renews a session's viewers when an actor that showed state to it is gone.
+// Source tracking: renews a session's viewers when an actor that showed state to it is gone, or has not
+// received the new viewer of an earlier renewal.
 
 package gate
 
@@ -56,12 +57,31 @@ type sourceArgs struct {
 	Number   uint64       `troupe:"9"`
 }
 
+// repeated returns the report that replaces a lost one. A source that was added may have lost its snapshot too,
+// so the gate must wait for its next viewer, as after its end.
+func (a sourceArgs) repeated() *sourceArgs {
+	if a.Change == SourceAdded {
+		a.Change = SourceEnded
+	}
+	return &a
+}
+
+// sameInstance reports whether a and b are reports of one source.
+func (a *sourceArgs) sameInstance(b *sourceArgs) bool {
+	return a.Actor == b.Actor && a.View == b.View && a.Instance == b.Instance
+}
+
+// hasNewerViewer reports whether the viewer of a is newer than that of b.
+func (a *sourceArgs) hasNewerViewer(b *sourceArgs) bool {
+	return Viewer{Fence: b.Fence, Number: b.Number}.Before(Viewer{Fence: a.Fence, Number: a.Number})
+}
+
 // sameMirror reports whether a and b compete for one mirror of the client.
 func (a *sourceArgs) sameMirror(b *sourceArgs) bool { return a.View == b.View && a.Slot == b.Slot }
 
 // replaces reports whether a client shows a in place of b.
 func (a *sourceArgs) replaces(b *sourceArgs) bool {
-	return a.sameMirror(b) && Viewer{Fence: b.Fence, Number: b.Number}.Before(Viewer{Fence: a.Fence, Number: a.Number})
+	return a.sameMirror(b) && a.hasNewerViewer(b)
 }
 
 // A source is a view or space that has added a session's client.
@@ -69,6 +89,9 @@ type source struct {
 	sourceArgs
 	due      time.Time // of the next renewal; zero while the source lives
 	renewals int
+	// unanswered counts the events that should have given a living source a new viewer. The next one is due at repeat.
+	unanswered int
+	repeat     time.Time
 }
 
 const (
@@ -82,10 +105,12 @@ const (
 	// maxRenewals bounds the renewals for one lost source, since the game may not want it back. The
 	// pauses between them double from 2 s on and add up to more than 8 minutes.
 	maxRenewals = 9
+	// maxRepeats is the same bound for a living source. The pauses double from 4 s on and add up to a minute.
+	maxRepeats = 4
 )
 
-// sources decides when the viewers of one session are renewed. It does not move to another gate
-// with the session: the Moved event renews all viewers.
+// sources decides when the viewers of one session are renewed. The living sources move to another gate
+// with the session, and the Moved event renews all viewers.
 type sources struct {
 	list []source
 	due  time.Time // of a single renewal that no source has to confirm; zero: none
@@ -93,9 +118,12 @@ type sources struct {
 
 // note applies a report of a source.
 func (t *sources) note(a *sourceArgs, now time.Time) {
-	t.list = slices.DeleteFunc(t.list, func(s source) bool {
-		return s.Actor == a.Actor && s.View == a.View && s.Instance == a.Instance
-	})
+	if i := slices.IndexFunc(t.list, func(s source) bool { return s.sameInstance(a) }); i >= 0 {
+		if t.list[i].hasNewerViewer(a) { // a was repeated after a loss
+			return
+		}
+		t.list = slices.Delete(t.list, i, i+1)
+	}
 	switch a.Change {
 	case SourceAdded:
 		t.add(source{sourceArgs: *a})
@@ -143,6 +171,24 @@ func (t *sources) hasNode(node string) bool {
 	return slices.ContainsFunc(t.list, func(s source) bool { return s.Node == node && s.renewals == 0 })
 }
 
+// renewBy schedules one renewal, unless an earlier one is pending.
+func (t *sources) renewBy(due time.Time) {
+	if t.due.IsZero() || due.Before(t.due) {
+		t.due = due
+	}
+}
+
+// expectViewers records an event that renews the viewers. It is repeated while a living source reports no new viewer.
+func (t *sources) expectViewers(now time.Time) {
+	for i := range t.list {
+		s := &t.list[i]
+		s.unanswered, s.repeat = s.unanswered+1, time.Time{}
+		if s.due.IsZero() && s.unanswered <= maxRepeats {
+			s.repeat = now.Add(2 * time.Second << s.unanswered)
+		}
+	}
+}
+
 // renewAfterCrash schedules one renewal, because a crashed node may have lost a viewer that was on its way to a
 // source. That is unlikely for a session that the node was not involved with, so these renewals are spread.
 func (t *sources) renewAfterCrash(involved bool, now time.Time) {
@@ -172,6 +218,9 @@ func (t *sources) renew(now time.Time) (due bool) {
 	}
 	for i := range t.list {
 		s := &t.list[i]
+		if !s.repeat.IsZero() && !now.Before(s.repeat) {
+			s.repeat, due = time.Time{}, due || !t.replaced(&s.sourceArgs)
+		}
 		if s.due.IsZero() || now.Before(s.due) || s.renewals == maxRenewals {
 			continue
 		}

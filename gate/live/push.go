@@ -30,7 +30,7 @@ const Event = 127
 const (
 	sayChanges    = 0 // the changes since seq-1
 	sayEverything = 1 // a full snapshot: the differences from the zero value
-	sayGone       = 2 // the view is removed
+	sayGone       = 2 // the view is removed; package gate repeats this push after a loss
 	sayPart       = 3 // a part of a large push
 )
 
@@ -58,16 +58,25 @@ func (h head) inParts(slot uint8, push []byte, send func([]byte) error) error {
 	if len(push) <= maxPart {
 		return send(push)
 	}
-	h.what = sayPart
 	for from := 0; from < len(push); from += maxPart {
-		to := min(from+maxPart, len(push))
-		part := h.append(make([]byte, 0, maxHeadBytes+to-from))
-		part = binary.AppendUvarint(binary.AppendUvarint(part, uint64(len(push))), uint64(from))
-		if err := send(append(part, push[from:to]...)); err != nil {
+		if err := send(h.partOf(push, from)); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// partOf returns the largest part of a push that begins at an offset.
+func (h head) partOf(push []byte, from int) []byte {
+	return h.part(len(push), from, push[from:min(from+maxPart, len(push))])
+}
+
+// part returns the part with the bytes b, which begin at an offset in a push of that size.
+func (h head) part(size, from int, b []byte) []byte {
+	h.what = sayPart
+	part := h.append(make([]byte, 0, maxHeadBytes+len(b)))
+	part = binary.AppendUvarint(binary.AppendUvarint(part, uint64(size)), uint64(from))
+	return append(part, b...)
 }
 
 // A whole reassembles the parts of large pushes.

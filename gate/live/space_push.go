@@ -15,7 +15,7 @@ type cast struct {
 	front  []byte
 	from   map[troupe.Ref]int32 // the handle from which each viewer watches
 	groups []audience           // indexed by the area's group numbers
-	news   gate.Batch           // the pushes of this tick, in one message for each gate
+	news   outflow              // the pushes of this tick
 
 	nextRangeCheck uint64 // the head.seq at which checkRanges is due
 }
@@ -38,30 +38,22 @@ func (c *cast) leave(group int, who gate.Viewer) {
 
 // Everything implements space.Out.
 func (c *cast) Everything(who troupe.Ref, frame []byte) {
-	viewer, h := c.viewers[who], c.head
-	h.what, h.fence, h.number = sayEverything, viewer.Fence, viewer.Number
-	c.changes(viewer, h.with(frame))
+	f := numbers{b: frame}
+	for range 3 { // the side of the grid, the reach, and the handle of the viewer's own value
+		f.next()
+	}
+	own := len(frame) - len(f.b)
+	c.news.addSnapshot(c.actor, c.viewers[who], c.head, frame[:own], frame[own:])
 }
 
 // Changes implements space.Out.
-func (c *cast) Changes(who troupe.Ref, frame []byte) { c.changes(c.viewers[who], frame) }
-
-func (c *cast) changes(who gate.Viewer, frame []byte) {
-	_ = c.head.inParts(who.Slot, frame, func(part []byte) error { // Tick gets the error from the batch
-		c.news.Session(c.actor, who.Session, Event, part, true)
-		return nil
-	})
+func (c *cast) Changes(who troupe.Ref, frame []byte) {
+	c.news.addChanges(c.actor, c.viewers[who], c.head, frame)
 }
 
 // Shared implements space.Out.
 func (c *cast) Shared(group int, frame []byte) {
-	for i := range c.groups[group] {
-		g := &c.groups[group][i]
-		_ = c.head.inParts(g.slot, frame, func(part []byte) error {
-			c.news.Group(c.actor, &g.Group, Event, part, true)
-			return nil
-		})
-	}
+	c.news.addSharedChanges(c.actor, c.groups[group], c.head, frame)
 }
 
 // push sends a frame between two ticks. It is not volatile.

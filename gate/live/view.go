@@ -299,19 +299,9 @@ func (v *View) run(now time.Time) {
 			v.tellOwner(p, v.gone())
 		}
 	}
-	for _, player := range v.fresh {
-		who, still := v.guests.viewers[player]
-		if !still || !v.group.add(who) {
-			continue // removed again, or added twice
-		}
-		data, ok := v.everything(who, shadow.All, keyOf(player))
-		v.tell(who, data)
-		if !ok {
-			v.group.remove(who)
-			v.tell(who, v.gone())
-		}
+	if len(v.fresh) > 0 {
+		v.showToFresh()
 	}
-	v.fresh = v.fresh[:0]
 	if changed {
 		v.scheduleRetry()
 	}
@@ -324,6 +314,33 @@ func (v *View) run(now time.Time) {
 	}
 	v.pace.looked(now, took, changed || hadEvents, v.options.every)
 	v.report(found)
+}
+
+// showToFresh pushes a snapshot to each guest that needs one.
+func (v *View) showToFresh() {
+	var large outflow
+	for _, player := range v.fresh {
+		who, still := v.guests.viewers[player]
+		if !still || !v.group.add(who) {
+			continue // removed again, or added twice
+		}
+		data, ok := v.everything(who, shadow.All, keyOf(player))
+		switch {
+		case !ok:
+			v.tell(who, data)
+			v.group.remove(who)
+			v.tell(who, v.gone())
+		case len(data) < leastShared:
+			v.tell(who, data)
+		default:
+			var h head
+			fields, _ := h.parse(data) // everything has written the header
+			v.stats.Bytes += uint64(len(data))
+			large.addSnapshot(v.actor, who, h, nil, fields)
+		}
+	}
+	v.fresh = v.fresh[:0]
+	v.guests.check(large.Send(v.actor))
 }
 
 // changes diffs the data, updates the shadow and pushes the differences. It reports whether there were any.

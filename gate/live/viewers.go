@@ -73,8 +73,7 @@ func (r *roster) track(who gate.Viewer, change gate.SourceChange) {
 	}
 }
 
-// check handles the error of a push to a gate. The clients of an unreachable gate continue with another
-// session, for which they get a new viewer.
+// check handles the error of a push to a gate. Package gate has the viewers of a lost push renewed.
 func (r *roster) check(err error) {
 	if err != nil {
 		r.actor.Node().Logger().Debug("live: push failed", "actor", r.actor.Ref(), "error", err)
