@@ -3,12 +3,14 @@
 package modelservers
 
 import (
+	"cmp"
 	"testing"
 	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/gatetest"
 	"github.com/troupe-go/troupe/server"
+	"github.com/troupe-go/troupe/transport"
 	"github.com/troupe-go/troupe/transport/memory"
 	"github.com/troupe-go/troupe/troupetest"
 )
@@ -20,6 +22,13 @@ type Cluster struct{ *gatetest.Cluster }
 func startCluster(t *testing.T, cfg Config) Cluster {
 	c := gatetest.Start(t, troupetest.Config{
 		Nodes: cfg.Nodes + 1, Voters: 1, Seed: cfg.Seed, Store: cfg.Store, Logger: cfg.Logger,
+		Node: func(_ int, node *troupe.Config) {
+			inMemory := node.Cluster.Transport
+			node.Cluster.Transport = func(links transport.Config) transport.Config {
+				links.QueueBytes = cmp.Or(cfg.SendQueueBytes, links.QueueBytes)
+				return inMemory(links)
+			}
+		},
 		Server: func(node int) server.Config {
 			if node == 0 {
 				return server.Config{}

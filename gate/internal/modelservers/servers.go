@@ -41,6 +41,8 @@ type Config struct {
 	Server func() server.Config
 	// Store must still work after Close, as an ormtest.Memory does.
 	Store orm.Store
+	// SendQueueBytes is the size of the send queues of a cluster, or 0 for the default.
+	SendQueueBytes int
 	// Logger defaults to discarding.
 	Logger *slog.Logger
 }

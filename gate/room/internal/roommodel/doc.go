@@ -23,16 +23,19 @@
 //	RM15 A player gets each settlement once, in order, and before its result. A held result waits for the end of its hold.
 //	RM16 The books of the house have exactly what the players have lost.
 //	RM17 A room with NoCommandPause is not paused by a command unless it has a stake.
+//	RM18 Once changes stop, the picture of each connected client equals the server's state: its area, a space, the
+//	    room's view and the player's view.
 //
 // TestModel checks RM1 to RM10, and TestModelWithAttachedClients does so with both kinds of client.
 // TestStakes checks RM11 to RM16 with the game of package cash, under the same faults. TestStakesWithAttachedClients has both kinds of client.
 // TestZones checks RM11 to RM17 with large rooms, whose seats cost no stake.
-// This command runs both on TROUPE_TEST_POSTGRES:
+// TestPictures checks RM18 in a town, with crowds, large snapshots, moves and resets of the connections between nodes.
+// This command runs TestModel and TestStakes on TROUPE_TEST_POSTGRES:
 //
 //	go test -overlay testdata/postgres.json -run TestPostgres
 //
 // The flag -seeds sets the number of seeds, and -seed repeats one. -nodes selects one size of the cluster.
-// -events prints the events of a seed that fails. The package's other files are the game of TestModel, which reports to an Observer.
+// -events prints the events of a seed that fails. The package's other files are the games of TestModel and TestPictures.
 package roommodel
 
 //go:generate go run github.com/troupe-go/troupe/cmd/troupe gen -go bots/game.go

@@ -48,6 +48,7 @@ type Receipt struct {
 //troupe:live 1
 type PlayerData struct {
 	At       room.State `live:"owner"`
+	Gold     int64      `live:"owner"`
 	Receipts []Receipt
 	// Created is a starting value, so each activation stores a player that does not exist.
 	Created bool
@@ -109,6 +110,18 @@ func (p *Player) Challenge(ctx context.Context, kind, key string, other int64) e
 //troupe:client
 func (p *Player) Look(ctx context.Context, kind, key string) error {
 	return p.Spectate(ctx, troupe.Name(kind, key))
+}
+
+// Enter takes a seat in a town, and returns that town.
+func (p *Player) Enter(ctx context.Context) (town troupe.Ref, err error) {
+	err = p.JoinOrOpen(ctx, "town", "")
+	return p.Doc.Data.At.Stored.Room, err
+}
+
+// Earn adds gold, and returns the sum.
+func (p *Player) Earn(_ context.Context, gold int64) (sum int64, err error) {
+	p.Doc.Data.Gold += gold
+	return p.Doc.Data.Gold, nil
 }
 
 // Idle does nothing, but changes the path of the session's commands.

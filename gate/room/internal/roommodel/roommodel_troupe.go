@@ -5,6 +5,7 @@ package roommodel
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
@@ -13,6 +14,7 @@ import (
 	"github.com/troupe-go/troupe/gate/room/roomwire"
 	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/wire"
+	"github.com/troupe-go/troupe/wire/troupewire"
 )
 
 // PlayerRef is a typed reference to one actor of kind "player".
@@ -264,6 +266,32 @@ func (r PlayerRef) SendLook(kind string, key string) error {
 	return troupe.Post(r.Handle, &playerLook, playerLookArgs{Kind: kind, Key: key})
 }
 
+// Enter calls the handler Player.Enter and waits for its reply.
+//
+// Enter takes a seat in a town, and returns that town.
+func (r PlayerRef) Enter(ctx context.Context) (troupe.Ref, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerEnter, wire.Empty{})
+	return reply.Town, err
+}
+
+// SendEnter sends a one-way message to Player.Enter without waiting.
+func (r PlayerRef) SendEnter() error {
+	return troupe.Post(r.Handle, &playerEnter, wire.Empty{})
+}
+
+// Earn calls the handler Player.Earn and waits for its reply.
+//
+// Earn adds gold, and returns the sum.
+func (r PlayerRef) Earn(ctx context.Context, gold int64) (int64, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerEarn, playerEarnArgs{Gold: gold})
+	return reply.Sum, err
+}
+
+// SendEarn sends a one-way message to Player.Earn without waiting.
+func (r PlayerRef) SendEarn(gold int64) error {
+	return troupe.Post(r.Handle, &playerEarn, playerEarnArgs{Gold: gold})
+}
+
 // Idle calls the handler Player.Idle and waits for its reply.
 //
 // Idle does nothing, but changes the path of the session's commands.
@@ -297,6 +325,8 @@ type playerHandlers interface {
 	Private(ctx context.Context, kind string, mode string) error
 	Challenge(ctx context.Context, kind string, key string, other int64) error
 	Look(ctx context.Context, kind string, key string) error
+	Enter(ctx context.Context) (troupe.Ref, error)
+	Earn(ctx context.Context, gold int64) (int64, error)
 	Idle(ctx context.Context) error
 }
 
@@ -304,7 +334,7 @@ type playerHandlers interface {
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerSession, &playerLeave, &playerErase, &playerRoomMessage, &playerCreateParty, &playerJoinParty, &playerLeaveParty, &playerRemoveFromParty, &playerMatchmaking, &playerAbortRoom, &playerPlay, &playerPrivate, &playerChallenge, &playerLook, &playerIdle, &playerFrame, &playerRoomCall, &playerRoomSend}
+var playerMethods = []troupe.AnyMethod{&playerSession, &playerLeave, &playerErase, &playerRoomMessage, &playerCreateParty, &playerJoinParty, &playerLeaveParty, &playerRemoveFromParty, &playerMatchmaking, &playerAbortRoom, &playerPlay, &playerPrivate, &playerChallenge, &playerLook, &playerIdle, &playerFrame, &playerEnter, &playerEarn, &playerRoomCall, &playerRoomSend}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -470,6 +500,55 @@ var playerLook = troupe.Method[playerLookArgs, wire.Empty]{
 
 func playerInvokeLook(ctx context.Context, self any, args *playerLookArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).Look(ctx, args.Kind, args.Key)
+	return err
+}
+
+type playerEnterReply struct {
+	Town troupe.Ref `troupe:"1"`
+}
+
+var playerEnter = troupe.Method[wire.Empty, playerEnterReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Enter",
+		Number: 17,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      playerInvokeEnter,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: playerEnterAppendReply,
+	ParseReply:  playerEnterParseReply,
+}
+
+func playerInvokeEnter(ctx context.Context, self any, _ *wire.Empty, reply *playerEnterReply) (err error) {
+	reply.Town, err = self.(playerHandlers).Enter(ctx)
+	return err
+}
+
+type playerEarnArgs struct {
+	Gold int64 `troupe:"1"`
+}
+
+type playerEarnReply struct {
+	Sum int64 `troupe:"1"`
+}
+
+var playerEarn = troupe.Method[playerEarnArgs, playerEarnReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Earn",
+		Number:   18,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"gold"},
+	},
+	Invoke:      playerInvokeEarn,
+	AppendArgs:  playerEarnAppendArgs,
+	ParseArgs:   playerEarnParseArgs,
+	AppendReply: playerEarnAppendReply,
+	ParseReply:  playerEarnParseReply,
+}
+
+func playerInvokeEarn(ctx context.Context, self any, args *playerEarnArgs, reply *playerEarnReply) (err error) {
+	reply.Sum, err = self.(playerHandlers).Earn(ctx, args.Gold)
 	return err
 }
 
@@ -1180,6 +1259,138 @@ func (r TableOfSeatRef) SendCount(series int64, index int32) error {
 	return err
 }
 
+// TownRef is a typed reference to one actor of kind "town".
+type TownRef struct {
+	troupe.Handle
+}
+
+// TownAt returns a typed reference to the actor that ref identifies.
+func TownAt(from troupe.Caller, ref troupe.Ref) TownRef {
+	return TownRef{troupe.HandleOf(from, ref)}
+}
+
+// TownOf returns a reference to the town with the given id.
+func TownOf(from troupe.Caller, id int64) TownRef {
+	return TownRef{troupe.HandleOf(from, troupe.ID("town", id))}
+}
+
+// TownNamed returns a reference to the town with the given name.
+func TownNamed(from troupe.Caller, name string) TownRef {
+	return TownRef{troupe.HandleNamed(from, "town", name)}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r TownRef) With(ctx context.Context) TownRef {
+	return TownRef{r.Handle.With(ctx)}
+}
+
+// RoomCommand calls the handler Town.RoomCommand and waits for its reply.
+//
+// RoomCommand receives a command from a player's actor. Generated code calls Dispatch in its
+// place if the room has commands. Games do not call it.
+func (r TownRef) RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error) {
+	return roomwire.CallRoomRoomCommand(ctx, r.Handle, &townRoomCommand, pass, method, args, oneWay)
+}
+
+// SendRoomCommand sends a one-way message to Town.RoomCommand without waiting.
+func (r TownRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay bool) error {
+	return roomwire.SendRoomRoomCommand(r.Handle, &townRoomCommand, pass, method, args, oneWay)
+}
+
+// AbortRoom calls the handler Town.AbortRoom and waits for its reply.
+//
+// AbortRoom ends the game without results: each player that has none yet gets a Result with
+// Aborted, and with its stake. Operators call it in the console, and the game may call it too. It does
+// nothing after the room has ended, unless the room is paused.
+//
+// A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+func (r TownRef) AbortRoom(ctx context.Context) error {
+	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &townAbortRoom)
+}
+
+// SendAbortRoom sends a one-way message to Town.AbortRoom without waiting.
+func (r TownRef) SendAbortRoom() error {
+	return roomwire.SendRoomAbortRoom(r.Handle, &townAbortRoom)
+}
+
+// RoomMessage calls the handler Town.RoomMessage and waits for its reply.
+//
+// RoomMessage receives the messages of this package. Games do not call it.
+func (r TownRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
+	return roomwire.CallRoomRoomMessage(ctx, r.Handle, &townRoomMessage, data)
+}
+
+// SendRoomMessage sends a one-way message to Town.RoomMessage without waiting.
+func (r TownRef) SendRoomMessage(data []byte) error {
+	return roomwire.SendRoomRoomMessage(r.Handle, &townRoomMessage, data)
+}
+
+// Copy calls the handler Town.Copy and waits for its reply.
+//
+// Copy returns the whole state.
+func (r TownRef) Copy(ctx context.Context) (TownState, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &townCopy, wire.Empty{})
+	return reply.R0, err
+}
+
+// SendCopy sends a one-way message to Town.Copy without waiting.
+func (r TownRef) SendCopy() error {
+	return troupe.Post(r.Handle, &townCopy, wire.Empty{})
+}
+
+// townHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type townHandlers interface {
+	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
+	AbortRoom(ctx context.Context) error
+	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	Copy(ctx context.Context) (TownState, error)
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ townHandlers = (*Town)(nil)
+
+// townMethods lists the handlers in order of their numbers.
+var townMethods = []troupe.AnyMethod{&townRoomCommand, &townAbortRoom, &townRoomMessage, &townCopy}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Town) TroupeMethods() []troupe.AnyMethod { return townMethods }
+
+var townRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32) troupe.AnyMethod {
+	return roomwire.NewRoomRoomCommand(number, townCommands)
+}}
+
+var townAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbortRoom}
+
+var townRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
+
+type townCopyReply struct {
+	R0 TownState `troupe:"1"`
+}
+
+var townCopy = troupe.Method[wire.Empty, townCopyReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Copy",
+		Number: 4,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      townInvokeCopy,
+	AppendArgs:  wire.AppendEmpty,
+	ParseArgs:   wire.ParseEmpty,
+	AppendReply: townCopyAppendReply,
+	ParseReply:  townCopyParseReply,
+}
+
+func townInvokeCopy(ctx context.Context, self any, _ *wire.Empty, reply *townCopyReply) (err error) {
+	reply.R0, err = self.(townHandlers).Copy(ctx)
+	return err
+}
+
+// townCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
+func townCommands(_ context.Context, _ any, _ room2.Seat, method int32, _ []byte) ([]byte, error) {
+	return nil, fmt.Errorf("%w: %s has no command %d", troupe.ErrUnknownMethod, "town", method)
+}
+
 func playerFrameAppendArgs(b []byte, m *playerFrameArgs) []byte {
 	{
 		start := len(b) + 1
@@ -1379,6 +1590,98 @@ func playerLookParseArgs(b []byte, m *playerLookArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerLookArgs 1:Kind 2:Key", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerEnterAppendReply(b []byte, m *playerEnterReply) []byte {
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = troupewire.AppendRef(b, &m.Town, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func playerEnterParseReply(b []byte, m *playerEnterReply) error {
+	*m = playerEnterReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Town
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupewire.ParseRef(content, &m.Town, 2); err != nil {
+					return wire.InField("playerEnterReply.Town", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerEnterReply 1:Town", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerEarnAppendArgs(b []byte, m *playerEarnArgs) []byte {
+	if m.Gold != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Gold))
+	}
+	return b
+}
+
+func playerEarnParseArgs(b []byte, m *playerEarnArgs) error {
+	*m = playerEarnArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Gold
+			m.Gold = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerEarnArgs 1:Gold", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerEarnAppendReply(b []byte, m *playerEarnReply) []byte {
+	if m.Sum != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Sum))
+	}
+	return b
+}
+
+func playerEarnParseReply(b []byte, m *playerEarnReply) error {
+	*m = playerEarnReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Sum
+			m.Sum = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerEarnReply 1:Sum", tag, i)
 		}
 	}
 	return nil
@@ -1693,6 +1996,308 @@ func tableCountParseArgs(b []byte, m *tableCountArgs) error {
 	return nil
 }
 
+func townCopyAppendReply(b []byte, m *townCopyReply) []byte {
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = troupeAppendTownState(b, &m.R0, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func townCopyParseReply(b []byte, m *townCopyReply) error {
+	*m = townCopyReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // R0
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseTownState(content, &m.R0, 2); err != nil {
+					return wire.InField("townCopyReply.R0", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("townCopyReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func troupeAppendCart(b []byte, m *Cart, _ int) []byte {
+	if m.ID != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.ID))
+	}
+	if m.Load != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Load))
+	}
+	return b
+}
+
+func troupeParseCart(b []byte, m *Cart, depth int) error {
+	if depth > wire.MaxDepth {
+		return wire.ErrDepth
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // ID
+			m.ID = int64(v)
+		case 0x10: // Load
+			m.Load = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("Cart 1:ID 2:Load", tag, i)
+		}
+	}
+	return nil
+}
+
+func troupeAppendFigure(b []byte, m *Figure, _ int) []byte {
+	if m.ID != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.ID))
+	}
+	if m.X != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.X))
+	}
+	if m.Y != 0 {
+		b = wire.PutVarint(b, 0x18, uint64(m.Y))
+	}
+	if m.Mood != 0 {
+		b = wire.PutVarint(b, 0x20, uint64(m.Mood))
+	}
+	if m.Name != "" {
+		b = wire.PutString(b, 0x2a, m.Name)
+	}
+	return b
+}
+
+func troupeParseFigure(b []byte, m *Figure, depth int) error {
+	if depth > wire.MaxDepth {
+		return wire.ErrDepth
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // ID
+			m.ID = int64(v)
+		case 0x10: // X
+			m.X = int32(v)
+			if uint64(m.X) != v {
+				i = wire.BadRange
+			}
+		case 0x18: // Y
+			m.Y = int32(v)
+			if uint64(m.Y) != v {
+				i = wire.BadRange
+			}
+		case 0x20: // Mood
+			m.Mood = int64(v)
+		case 0x2a: // Name
+			m.Name, i = wire.StringAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 5)
+		}
+		if i < 0 {
+			return wire.Refused("Figure 1:ID 2:X 3:Y 4:Mood 5:Name", tag, i)
+		}
+	}
+	return nil
+}
+
+func troupeAppendTownState(b []byte, m *TownState, depth int) []byte {
+	if m.Notice != "" {
+		b = wire.PutString(b, 0xa, m.Notice)
+	}
+	if len(m.Prices) > 0 {
+		if depth >= wire.MaxDepth {
+			b = wire.AppendRefused(b, 2)
+		} else {
+			var room [16]int64
+			keys := room[:0]
+			for key := range m.Prices {
+				keys = append(keys, key)
+			}
+			slices.Sort(keys)
+			for _, key := range keys {
+				elem := m.Prices[key]
+				entry := len(b) + 1
+				b = append(b, 0x12, 0)
+				b = wire.PutVarint(b, 0x8, uint64(key))
+				b = wire.PutVarint(b, 0x10, uint64(elem))
+				b = wire.Close(b, entry)
+			}
+		}
+	}
+	for _, v := range m.Heroes {
+		if v == nil {
+			b = append(b, 0x1a, 0)
+			continue
+		}
+		if depth >= wire.MaxDepth {
+			b = wire.AppendRefused(b, 3)
+		} else {
+			start := len(b) + 1
+			b = append(b, 0x1a, 0)
+			b = troupeAppendFigure(b, v, depth+1)
+			b = wire.Close(b, start)
+		}
+	}
+	for _, v := range m.Residents {
+		if v == nil {
+			b = append(b, 0x22, 0)
+			continue
+		}
+		if depth >= wire.MaxDepth {
+			b = wire.AppendRefused(b, 4)
+		} else {
+			start := len(b) + 1
+			b = append(b, 0x22, 0)
+			b = troupeAppendFigure(b, v, depth+1)
+			b = wire.Close(b, start)
+		}
+	}
+	for _, v := range m.Carts {
+		if v == nil {
+			b = append(b, 0x2a, 0)
+			continue
+		}
+		if depth >= wire.MaxDepth {
+			b = wire.AppendRefused(b, 5)
+		} else {
+			start := len(b) + 1
+			b = append(b, 0x2a, 0)
+			b = troupeAppendCart(b, v, depth+1)
+			b = wire.Close(b, start)
+		}
+	}
+	if m.LastID != 0 {
+		b = wire.PutVarint(b, 0x30, uint64(m.LastID))
+	}
+	return b
+}
+
+func troupeParseTownState(b []byte, m *TownState, depth int) error {
+	if depth > wire.MaxDepth {
+		return wire.ErrDepth
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Notice
+			m.Notice, i = wire.StringAt(b, i)
+		case 0x12: // Prices
+			entry, next := wire.BytesAt(b, i)
+			if next < 0 {
+				return wire.InField("TownState.Prices", wire.Error(next))
+			}
+			if depth >= wire.MaxDepth {
+				return wire.InField("TownState.Prices", wire.ErrDepth)
+			}
+			var key int64
+			var elem int64
+			for b, i := entry, 0; i < len(b); {
+				tag, v, next := wire.Next(b, i)
+				i = next
+				switch tag {
+				case 0x8:
+					key = int64(v)
+				case 0x10:
+					elem = int64(v)
+				default:
+					i = wire.SkipAt(b, i, tag, 2)
+				}
+				if i < 0 {
+					return wire.InField("TownState.Prices", wire.Cause(tag, i))
+				}
+			}
+			i = next
+			if m.Prices == nil {
+				m.Prices = make(map[int64]int64)
+			}
+			m.Prices[key] = elem
+		case 0x1a: // Heroes
+			n := len(m.Heroes)
+			if n == cap(m.Heroes) {
+				m.Heroes = append(m.Heroes, make([]*Figure, wire.CountAt(b, i, tag))...)
+			}
+			m.Heroes = m.Heroes[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if m.Heroes[n] == nil {
+					m.Heroes[n] = new(Figure)
+				}
+				if err := troupeParseFigure(content, m.Heroes[n], depth+1); err != nil {
+					return wire.InField("TownState.Heroes", err)
+				}
+			}
+		case 0x22: // Residents
+			n := len(m.Residents)
+			if n == cap(m.Residents) {
+				m.Residents = append(m.Residents, make([]*Figure, wire.CountAt(b, i, tag))...)
+			}
+			m.Residents = m.Residents[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if m.Residents[n] == nil {
+					m.Residents[n] = new(Figure)
+				}
+				if err := troupeParseFigure(content, m.Residents[n], depth+1); err != nil {
+					return wire.InField("TownState.Residents", err)
+				}
+			}
+		case 0x2a: // Carts
+			n := len(m.Carts)
+			if n == cap(m.Carts) {
+				m.Carts = append(m.Carts, make([]*Cart, wire.CountAt(b, i, tag))...)
+			}
+			m.Carts = m.Carts[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if m.Carts[n] == nil {
+					m.Carts[n] = new(Cart)
+				}
+				if err := troupeParseCart(content, m.Carts[n], depth+1); err != nil {
+					return wire.InField("TownState.Carts", err)
+				}
+			}
+		case 0x30: // LastID
+			m.LastID = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 6)
+		}
+		if i < 0 {
+			return wire.Refused("TownState 1:Notice 2:Prices 3:Heroes 4:Residents 5:Carts 6:LastID", tag, i)
+		}
+	}
+	return nil
+}
+
+// LiveView returns the number that identifies the view to clients.
+func (*Cart) LiveView() int32 { return 4 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Cart) LiveUntagged() []string { return nil }
+
+// LiveView returns the number that identifies the view to clients.
+func (*Figure) LiveView() int32 { return 3 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*Figure) LiveUntagged() []string { return nil }
+
 // LiveView returns the number that identifies the view to clients.
 func (*PlayerData) LiveView() int32 { return 1 }
 
@@ -1704,3 +2309,9 @@ func (*State) LiveView() int32 { return 2 }
 
 // LiveUntagged returns the released fields of elements that are visible without a live tag.
 func (*State) LiveUntagged() []string { return []string{"Hands[].Owner"} }
+
+// LiveView returns the number that identifies the view to clients.
+func (*TownState) LiveView() int32 { return 5 }
+
+// LiveUntagged returns the released fields of elements that are visible without a live tag.
+func (*TownState) LiveUntagged() []string { return nil }

@@ -38,6 +38,7 @@ type world struct {
 	store  *store
 
 	hasAttachedClients bool
+	sendQueueBytes     int // 0: the default
 	// background has the goroutines that end by themselves.
 	background sync.WaitGroup
 }
@@ -50,7 +51,7 @@ func newWorld(t *testing.T, nodes int, seed uint64, db database) *world {
 // startServers starts a standalone server, or a cluster of more than one node.
 func (w *world) startServers(assembly func() server.Config) {
 	cfg := modelservers.Config{
-		Nodes: w.nodes, Seed: w.seed, Server: assembly, Store: w.store,
+		Nodes: w.nodes, Seed: w.seed, Server: assembly, Store: w.store, SendQueueBytes: w.sendQueueBytes,
 		Logger: slog.New(slog.NewTextHandler(w.ledger, &slog.HandlerOptions{Level: slog.LevelWarn})),
 	}
 	if w.seed%2 == 0 {

@@ -334,6 +334,27 @@ type tableCountArgs struct {
 	Index  int32 `troupe:"3"`
 }
 
+// CartState is what clients see of Cart. Receive it with a live.SpaceMirror[CartState].
+type CartState struct {
+	ID   int64 `troupe:"1" live:"all"`
+	Load int64 `troupe:"2" live:"all"`
+}
+
+// LiveView returns the number that identifies the view.
+func (*CartState) LiveView() int32 { return 4 }
+
+// FigureState is what clients see of Figure. Receive it with a live.SpaceMirror[FigureState].
+type FigureState struct {
+	ID   int64  `troupe:"1" live:"all"`
+	X    int32  `troupe:"2" live:"all"`
+	Y    int32  `troupe:"3" live:"all"`
+	Mood int64  `troupe:"4" live:"all"`
+	Name string `troupe:"5" live:"all"`
+}
+
+// LiveView returns the number that identifies the view.
+func (*FigureState) LiveView() int32 { return 3 }
+
 // PlayerDataState is what clients see of PlayerData. Receive it with a live.Mirror[PlayerDataState].
 type PlayerDataState struct {
 	At struct {
@@ -357,6 +378,7 @@ type PlayerDataState struct {
 		Paused bool   `troupe:"9" live:"all"`
 		Owed   int64  `troupe:"10" live:"all"`
 	} `troupe:"1" live:"all"`
+	Gold int64 `troupe:"2" live:"all"`
 }
 
 // LiveView returns the number that identifies the view.
@@ -387,6 +409,15 @@ type StateState struct {
 
 // LiveView returns the number that identifies the view.
 func (*StateState) LiveView() int32 { return 2 }
+
+// TownStateState is what clients see of TownState. Receive it with a live.Mirror[TownStateState].
+type TownStateState struct {
+	Notice string          `troupe:"1" live:"all"`
+	Prices map[int64]int64 `troupe:"2" live:"all"`
+}
+
+// LiveView returns the number that identifies the view.
+func (*TownStateState) LiveView() int32 { return 5 }
 
 // The values of the server's type Access.
 const (
