@@ -26,6 +26,10 @@ type Grid struct {
 	Sight int
 }
 
+// A Circle covers the positions whose distance from (X, Y) is at most Radius, whatever the cells
+// of the Grid are. It covers nothing if Radius is negative or NaN, or if X or Y is not finite.
+type Circle struct{ X, Y, Radius float32 }
+
 // Teamed must be implemented by types with `team` fields. Team 0 means no team.
 type Teamed interface{ LiveTeam() int64 }
 
@@ -43,6 +47,8 @@ type Space[T any] struct {
 	area *space.Area[T, troupe.Ref]
 	cast cast
 	hook *spaceHook
+
+	circles []space.Circle // a buffer of WatchCircles
 }
 
 // Open initializes the space. at returns the position of a value; it is called in each
@@ -86,8 +92,8 @@ func (s *Space[T]) Open(actor Actor, grid Grid, at func(*T) (x, y float32)) erro
 func (s *Space[T]) Add(value *T) (handle int32) { return s.area.Add(value) }
 
 // Remove removes a value. Clients receive its final state and its events before it leaves.
-// That happens at the next Tick, or at once for clients that watch from this value; Remove
-// also calls Unwatch for those clients.
+// That happens at the next Tick, or at once for clients that Watch has centered on this value;
+// Remove also calls Unwatch for those clients.
 func (s *Space[T]) Remove(handle int32) {
 	for _, player := range s.area.Watchers(handle) {
 		if frame := s.area.Last(s.cast.head.append(nil), player); frame != nil {
@@ -136,6 +142,33 @@ func (s *Space[T]) WatchAt(x, y float32, who gate.Viewer) {
 	s.area.WatchAt(x, y, who.Player)
 }
 
+// WatchCircles is Watch for fog of war. The client receives only the values whose positions lie in
+// one of the circles at a Tick, and the events of those values. It also receives the value of the
+// handle own, and has that value's team. own may be 0.
+//
+// A new viewer gets a full snapshot. A further call with the same viewer replaces own and the
+// circles, which are copied. The client keeps watching when its own value is removed. For the final
+// state and the events of a removed value that the client has, the circles of the previous Tick count too.
+//
+// Such a client shares no frames with other clients, so it costs a separate push per Tick.
+func (s *Space[T]) WatchCircles(own int32, circles []Circle, who gate.Viewer) {
+	was, known := s.cast.viewers[who.Player]
+	if who.IsZero() || known && who.Before(was) {
+		return
+	}
+	if was != who || s.cast.from[who.Player] != fromCircles {
+		s.addViewer(who, fromCircles)
+	}
+	s.circles = s.circles[:0]
+	for _, c := range circles {
+		s.circles = append(s.circles, space.Circle(c))
+	}
+	s.area.WatchCircles(own, s.circles, who.Player)
+}
+
+// fromCircles takes the place of a handle in cast.from, for a viewer of WatchCircles.
+const fromCircles = -1
+
 // addViewer records a viewer, and ends the earlier one of its player.
 func (s *Space[T]) addViewer(who gate.Viewer, handle int32) {
 	was, known := s.cast.viewers[who.Player]
@@ -149,8 +182,8 @@ func (s *Space[T]) addViewer(who gate.Viewer, handle int32) {
 	s.hook.tick, s.hook.roster = s.Tick, &s.cast.roster
 }
 
-// Unwatch ends Watch and WatchAt. The client's mirror becomes empty, unless another space has replaced
-// this one.
+// Unwatch ends Watch, WatchAt and WatchCircles. The client's mirror becomes empty, unless another space
+// has replaced this one.
 func (s *Space[T]) Unwatch(player troupe.Ref) {
 	was, known := s.cast.viewers[player]
 	if !known {

@@ -17,7 +17,7 @@ import (
 )
 
 // An Area is a Space with an area of interest (AOI): each client receives only the values near its own, such
-// as the creatures around its hero. V needs the directive //troupe:live with the word space.
+// as the creatures around its hero, or those in its Vision. V needs the directive //troupe:live with the word space.
 //
 // Keep an Area in the room's struct, set its fields in OnActivate, and list its address in Rules.Spaces. The game
 // changes, adds and removes the values directly. Clients recognize a value by its pointer. The functions
@@ -26,13 +26,21 @@ type Area[V any] struct {
 	// Grid divides the map into cells, and sets how many of them a client sees.
 	Grid live.Grid
 	// Values yields all values of the area, as pointers into the state and not to copies. A stable order is faster than that of a map.
+	//
+	// A value must keep its address, so store it in a []*V and not in a []V. The area refuses a pointer into the
+	// elements of a slice of the state: it logs an error, and clients receive neither that value nor its events.
 	Values iter.Seq[*V]
 	// At returns the position of a value.
 	At func(value *V) (x, y float32)
-	// Center returns the value from which the player of a seat watches, usually its hero. With nil, that player
-	// sees no values. Center is also called for a player who is Gone and still watches the room.
+	// Center returns the value from which the player of a seat watches, usually its hero. Without Vision, the player
+	// sees the cells around that value, or no values if it is nil. Center is also called for a player who is Gone and
+	// still watches the room.
 	Center func(seat Seat) *V
-	// Camera returns the position from which a spectator watches. Without Camera, spectators see no values.
+	// Vision is optional, and gives fog of war. It calls see for each circle in which the player of a seat sees, such as
+	// those around its hero, its base and its marches. The player receives the values in these circles and its Center,
+	// and no others; see live.Space.WatchCircles. Center may then be omitted. Each player costs a separate push per tick.
+	Vision func(seat Seat, see func(x, y, radius float32))
+	// Camera returns the position around which a spectator sees the cells. Without Camera, spectators see no values.
 	Camera func(spectator troupe.Ref) (x, y float32)
 	// Hidden is optional. A hidden value is sent only to the players in seenBy, and to those who watch from that value.
 	// Each of these players costs a separate push per tick. Hidden is called once more for a value that has left
@@ -43,20 +51,23 @@ type Area[V any] struct {
 	values  shownValues[V]
 	viewers map[troupe.Ref]*areaViewer
 	index   cellIndex[V]
+	circles []live.Circle              // of the running call of Vision
+	see     func(x, y, radius float32) // appends to circles
 	// hasWarned is set once a center outside of Values has been logged.
 	hasWarned bool
 }
 
 type areaViewer struct {
 	gate.Viewer
-	hasSeat, hasCenter bool // in the present sync
-	hasPlayed          bool // false for a former player who has returned as a spectator
+	hasSeat, isWatching bool // in the present sync
+	hasPlayed           bool // false for a former player who has returned as a spectator
 }
 
 func (a *Area[V]) open(r *roomCore) error {
-	if a.Values == nil || a.At == nil || a.Center == nil {
-		return fmt.Errorf("%w: room.Area needs Values, At and Center", troupe.ErrBadConfig)
+	if a.Values == nil || a.At == nil || a.Center == nil && a.Vision == nil {
+		return fmt.Errorf("%w: room.Area needs Values, At, and Center or Vision", troupe.ErrBadConfig)
 	}
+	a.see = func(x, y, radius float32) { a.circles = append(a.circles, live.Circle{X: x, Y: y, Radius: radius}) }
 	a.room, a.viewers, a.index = r, map[troupe.Ref]*areaViewer{}, cellIndex[V]{}
 	if a.Hidden != nil {
 		r.Attach(lastCheck(a.hideBeforeLastTick)) // before the space, which ticks once more when it is deactivated
@@ -105,7 +116,7 @@ func (a *Area[V]) sendChanges(events []nearEvent) {
 			a.values.space.Emit(a.values.handleOf(e.value.(*V)), e.event, e.data)
 		}
 	}
-	a.centerViewers()
+	a.placePlayers()
 	a.values.removeMissing()
 	a.placeOtherViewers()
 	a.values.space.Tick()
@@ -125,10 +136,8 @@ func (a *Area[V]) updateVisibility() {
 			v.hidden = false
 		}
 	}
-	for _, v := range a.values.previous {
-		if v.round != a.values.round {
-			a.hideBeforeLastUpdate(v)
-		}
+	for _, v := range a.values.missing {
+		a.hideBeforeLastUpdate(v)
 	}
 }
 
@@ -159,39 +168,56 @@ func (a *Area[V]) hideBeforeLastUpdate(v *shownValue[V]) {
 	}
 }
 
-// centerViewers lets the players watch from their values.
-func (a *Area[V]) centerViewers() {
-	members := a.room.record.Data.Members
-	for i := range members {
-		v := a.viewers[members[i].Player]
+// placePlayers lets the players watch from their values, or in their circles.
+func (a *Area[V]) placePlayers() {
+	d := &a.room.record.Data
+	for i := range d.Members {
+		seat, v := Seat(i), a.viewers[d.Members[i].Player]
 		if v == nil {
 			continue
 		}
-		center, plays := a.Center(Seat(i)), a.room.record.Data.plays(Seat(i))
-		handle := a.values.presentHandleOf(center)
-		isStray := plays && center != nil && handle == 0
-		if isStray && !a.hasWarned {
-			a.hasWarned = true
-			a.room.Logger().Warn("room: player sees no values, because Area.Values does not yield the pointer that Area.Center returns", "seat", i)
+		v.hasPlayed = v.hasPlayed || d.plays(seat)
+		v.hasSeat = v.hasPlayed
+		switch center := a.centerOf(seat); {
+		case a.Vision == nil:
+			a.values.space.Watch(center, v.Viewer) // it ignores the handle 0, and a repetition
+			v.isWatching = center != 0
+		case v.hasSeat:
+			a.circles = a.circles[:0]
+			a.Vision(seat, a.see)
+			a.values.space.WatchCircles(center, a.circles, v.Viewer)
+			v.isWatching = true
 		}
-		v.hasPlayed = v.hasPlayed || plays
-		v.hasSeat, v.hasCenter = v.hasPlayed, handle != 0
-		a.values.space.Watch(handle, v.Viewer) // it ignores the handle 0, and a repetition
 	}
 }
 
-// placeOtherViewers handles the viewers to which centerViewers has given no value.
+// centerOf returns the handle of a seat's Center, or 0.
+func (a *Area[V]) centerOf(seat Seat) int32 {
+	if a.Center == nil {
+		return 0
+	}
+	center := a.Center(seat)
+	handle, isPresent := a.values.presentHandleOf(center)
+	isStray := center != nil && !isPresent && a.room.record.Data.plays(seat)
+	if isStray && !a.hasWarned {
+		a.hasWarned = true
+		a.room.Logger().Warn("room: player has no center, because Area.Values does not yield the pointer that Area.Center returns", "seat", int(seat))
+	}
+	return handle
+}
+
+// placeOtherViewers handles the viewers that placePlayers has not placed.
 func (a *Area[V]) placeOtherViewers() {
 	for player, v := range a.viewers {
 		switch {
-		case v.hasCenter:
+		case v.isWatching:
 		case v.hasSeat || a.Camera == nil:
 			a.values.space.Unwatch(player)
 		default:
 			x, y := a.Camera(player)
 			a.values.space.WatchAt(x, y, v.Viewer)
 		}
-		v.hasSeat, v.hasCenter = false, false
+		v.hasSeat, v.isWatching = false, false
 	}
 }
 

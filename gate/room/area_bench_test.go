@@ -45,7 +45,8 @@ func BenchmarkAreaTick(b *testing.B) {
 				room:   new(roomCore),
 			}
 			at := func(u *benchUnit) (x, y float32) { return u.Pos[0], u.Pos[1] }
-			require.NoError(b, a.values.open(nil, live.Grid{Size: 1024, Cell: 64}, at))
+			a.values.byPointer = map[*benchUnit]*shownValue[benchUnit]{}
+			require.NoError(b, a.values.space.Open(nil, live.Grid{Size: 1024, Cell: 64}, at))
 			a.sendChanges(nil)
 			step := float32(0.5)
 			for b.Loop() {

@@ -33,6 +33,11 @@ type Area[T any, K comparable] struct {
 	byKey    map[groupKey]int // index in groups
 	unused   []int            // groups without watchers
 	teams    map[int64]int    // number of watchers per team
+	removed  []*entity[T, K]  // the entities that leave in this tick
+
+	visions map[K]*vision[T, K]
+	log     changeLog[T, K]
+	buffers visionBuffers
 
 	look    shadow.Look
 	used    bool // look has changes
@@ -43,17 +48,21 @@ type Area[T any, K comparable] struct {
 
 // An entity is an object that watchers can see.
 type entity[T any, K comparable] struct {
-	live     *T
-	shadow   T
-	handle   int32
-	cell     int // -1: not shown yet
+	// Each tick reads the fields up to shadow.
+	live   *T
+	last   *final[T]   // set by Remove
+	only   *private[K] // nil: visible to all watchers
+	events []byte
+	x, y   float32 // the position at the last tick, or at the removal
+	cell   int     // -1: not shown yet
+	handle int32
+	again  bool // it must be sent in full again
+	shadow T
+
 	team     int64
-	again    bool // it must be sent in full again
-	events   []byte
 	watchers []*watcher[T, K]
-	only     *private[K] // nil: visible to all watchers
-	listed   bool        // in Area.private
-	last     *final[T]   // set by Remove
+	change   int32 // index in Area.log, if the log has the entity
+	listed   bool  // in Area.private
 }
 
 // final is an entity as it was when it was removed.
@@ -65,6 +74,7 @@ type final[T any] struct {
 
 type cell[T any, K comparable] struct {
 	members []*entity[T, K] // by handle
+	changed []*entity[T, K] // those of Area.log, during sendVisions
 	now     sections        // of this tick
 	whole   sections        // the full state of the cell
 	wholeAt uint64          // the tick in which whole was encoded
@@ -91,6 +101,7 @@ func New[T any, K comparable](sight *shadow.Sight, size, cellSize float32, seen 
 	a := &Area[T, K]{
 		sight: sight, grid: g, at: at, team: team, flat: sight.Flat(shadow.All), used: true,
 		cells: make([]cell[T, K], g.side*g.side), watchers: make(map[K]*watcher[T, K]), teams: make(map[int64]int), byKey: make(map[groupKey]int),
+		visions: make(map[K]*vision[T, K]),
 	}
 	if a.flat && team == nil {
 		a.place = sight.Place()
@@ -120,10 +131,11 @@ func (a *Area[T, K]) Add(live *T) int32 {
 }
 
 // Remove removes an entity. The next tick sends its final state and its events, and then that it
-// left. The caller must first remove the entity's own watchers; see Watchers and Last.
+// left. The caller must first remove the watchers that are centered on it; see Watchers and Last.
 func (a *Area[T, K]) Remove(handle int32) {
 	if e := a.find(handle); e != nil {
-		e.last = &final[T]{value: *e.live, cell: a.grid.cell(a.at(e.live)), team: a.teamOf(e)}
+		e.x, e.y = a.at(e.live)
+		e.last = &final[T]{value: *e.live, cell: a.grid.cell(e.x, e.y), team: a.teamOf(e)}
 		e.live = &e.last.value // the caller may reuse its struct
 		a.count--
 	}
@@ -189,27 +201,46 @@ func (a *Area[T, K]) Tick(head []byte, out Out[K]) {
 		a.cells[c].touched = false
 	}
 	a.touched = a.touched[:0]
-	for _, e := range a.entities {
-		switch {
-		case e == nil:
-		case e.last != nil:
-			a.leave(e)
-		default:
-			to := a.grid.cell(a.at(e.live))
-			if to == e.cell && a.place != nil && !e.again && e.only == nil && len(e.events) == 0 {
-				if field, ok := a.place.Step(pointer(e.live), pointer(&e.shadow)); ok { // most entities only move, or do not change
-					if field != 0 {
-						a.now(to).all.place(e.handle, field)
-					}
-					continue
-				}
-			}
-			a.compare(e, to, a.teamOf(e))
-		}
-	}
+	a.compareAll()
 	a.arrivals(head, out)
 	a.share(head, out)
+	a.sendVisions(head, out)
 	a.sendPrivate(head, out)
+	a.log.reset()
+	a.releaseRemoved()
+}
+
+// compareAll encodes the changes of all entities. Most of them stand still or only move, which needs no call of compare.
+func (a *Area[T, K]) compareAll() {
+	hasVisions := a.hasVisions()
+	for _, e := range a.entities {
+		if e == nil {
+			continue
+		}
+		if e.last != nil {
+			a.leave(e)
+			continue
+		}
+		to := e.cell
+		if x, y := a.at(e.live); x != e.x || y != e.y || to < 0 {
+			e.x, e.y, to = x, y, a.grid.cell(x, y)
+			if hasVisions {
+				a.log.of(e) // even a move that changes no field can cross a circle
+			}
+		}
+		if to == e.cell && a.place != nil && !e.again && e.only == nil && len(e.events) == 0 {
+			if field, ok := a.place.Step(pointer(e.live), pointer(&e.shadow)); ok {
+				if field != 0 {
+					a.now(to).all.place(e.handle, field)
+					if hasVisions {
+						a.log.addPlace(e, field)
+					}
+				}
+				continue
+			}
+		}
+		a.compare(e, to, a.teamOf(e))
+	}
 }
 
 // now returns this tick's records of cell i, and marks the cell as touched.
@@ -243,7 +274,7 @@ func (a *Area[T, K]) compare(e *entity[T, K], to int, team int64) {
 		a.move(e, to, team)
 		return
 	}
-	if a.flat && e.only == nil {
+	if a.flat && e.only == nil && !a.hasVisions() {
 		a.append(e)
 		return
 	}
@@ -251,6 +282,9 @@ func (a *Area[T, K]) compare(e *entity[T, K], to int, team int64) {
 	n := a.look.Count()
 	if n == 0 && len(e.events) == 0 {
 		return
+	}
+	if a.hasVisions() {
+		a.log.addLook(e, &a.look)
 	}
 	s := a.records(e)
 	if n > 0 {
@@ -325,6 +359,9 @@ func (a *Area[T, K]) move(e *entity[T, K], to int, team int64) {
 	for _, w := range e.watchers {
 		a.markDue(w)
 	}
+	if a.hasVisions() {
+		*a.log.of(e) = change{needsFullState: true, events: e.events}
+	}
 	s := a.records(e)
 	a.write(s, e, &e.shadow)
 	a.writeEvents(s, e)
@@ -357,6 +394,17 @@ func (a *Area[T, K]) leave(e *entity[T, K]) {
 	a.compare(e, e.last.cell, e.last.team)
 	a.records(e).all.open(e.handle, Left)
 	a.unlink(e)
-	a.entities[e.handle-1] = nil
-	a.released = append(a.released, releasedHandle{e.handle, a.tick})
+	a.removed = append(a.removed, e)
+	if a.hasVisions() {
+		a.log.of(e)
+	}
+}
+
+func (a *Area[T, K]) releaseRemoved() {
+	for _, e := range a.removed {
+		a.entities[e.handle-1] = nil
+		a.released = append(a.released, releasedHandle{e.handle, a.tick})
+	}
+	clear(a.removed)
+	a.removed = a.removed[:0]
 }

@@ -15,6 +15,8 @@
 // exactly the entities in the cells around its center. A client that has lost a frame must be sent
 // everything again.
 //
+// A watcher can instead see the entities in some circles (WatchCircles). It shares no frames.
+//
 // # Frames
 //
 // All numbers are uvarints. Fields are encoded by package shadow.

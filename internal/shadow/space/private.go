@@ -33,6 +33,18 @@ func (a *Area[T, K]) Only(handle int32, who ...K) {
 	for _, k := range who {
 		e.only.may[k] = struct{}{}
 	}
+	if a.hasVisions() {
+		a.log.of(e)
+	}
+}
+
+// isVisibleTo reports whether e is public, or Only has named who.
+func (e *entity[T, K]) isVisibleTo(who K) bool {
+	if e.only == nil {
+		return true
+	}
+	_, named := e.only.may[who]
+	return named
 }
 
 // Everybody ends Only.
@@ -46,7 +58,7 @@ func (a *Area[T, K]) Everybody(handle int32) {
 }
 
 // sendPrivate sends the frames of private entities to the watchers that may see them, and hides the
-// entities from the others.
+// entities from the others. It does not serve the watchers of circles.
 func (a *Area[T, K]) sendPrivate(head []byte, out Out[K]) {
 	for _, e := range a.private {
 		p := e.only
@@ -80,8 +92,7 @@ func (a *Area[T, K]) mayWatch(e *entity[T, K], who K) bool {
 	if w == nil || w.seen < 0 || !a.grid.sees(w.seen, e.cell) {
 		return false
 	}
-	_, named := e.only.may[who]
-	return named || w.e == e
+	return e.isVisibleTo(who) || w.e == e
 }
 
 func (a *Area[T, K]) sendPrivateTo(who K, e *entity[T, K], head []byte, out Out[K]) {

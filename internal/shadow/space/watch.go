@@ -83,6 +83,7 @@ func (a *Area[T, K]) watch(e *entity[T, K], who K) {
 
 // Unwatch removes a watcher, and returns the group that it was in, or -1.
 func (a *Area[T, K]) Unwatch(who K) (group int) {
+	delete(a.visions, who)
 	w := a.watchers[who]
 	if w == nil {
 		return -1
@@ -247,8 +248,16 @@ func (a *Area[T, K]) whole(i int) *sections {
 	return &c.whole
 }
 
-// sharedKept is the capacity up to which Area.shared is always kept for the next tick.
-const sharedKept = 64 << 10
+// framesKept is the capacity up to which a buffer of frames is always kept for the next tick.
+const framesKept = 64 << 10
+
+// freeAfterPeak returns the buffer of this tick's frames, or nil if it is far larger than they need.
+func freeAfterPeak(frames []byte) []byte {
+	if cap(frames) > max(framesKept, 8*len(frames)) {
+		return nil
+	}
+	return frames
+}
 
 // share makes one frame for each group that has something to see.
 func (a *Area[T, K]) share(head []byte, out Out[K]) {
@@ -275,7 +284,5 @@ func (a *Area[T, K]) share(head []byte, out Out[K]) {
 		}
 		out.Shared(i, b[begin:len(b):len(b)])
 	}
-	if a.shared = b; cap(b) > max(sharedKept, 8*len(b)) {
-		a.shared = nil // free the buffer after a peak
-	}
+	a.shared = freeAfterPeak(b)
 }
