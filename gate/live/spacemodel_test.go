@@ -3,6 +3,7 @@
 package live
 
 import (
+	"bytes"
 	"fmt"
 	"maps"
 	"reflect"
@@ -43,6 +44,10 @@ type spectator struct {
 	heard  map[int32]int // events by handle
 	inView map[int32]bool
 	errs   []string
+
+	scout          *scout  // nil for a watcher of cells
+	updated        []int32 // the values that have entered or changed in this tick
+	eventsInFrames int     // of this tick, also those that the mirror has discarded
 }
 
 // wild is an area with the reference beside it: the plain list of its beasts.
@@ -57,6 +62,8 @@ type wild struct {
 	ids    int    // of watchers
 	lose   bool
 	emits  map[int32]int // events of this tick, by handle
+
+	carcasses map[int32]carcass
 }
 
 func newWild(t interface{ Fatal(...any) }) *wild {
@@ -70,7 +77,7 @@ func newWild(t interface{ Fatal(...any) }) *wild {
 	}
 	return &wild{
 		area: area, beasts: map[int32]*beast{}, only: map[int32][]int{}, eyes: map[int]*spectator{}, groups: map[int]map[int]bool{},
-		head: head{view: typ.number, source: 9}, emits: map[int32]int{},
+		head: head{view: typ.number, source: 9}, emits: map[int32]int{}, carcasses: map[int32]carcass{},
 	}
 }
 
@@ -94,6 +101,7 @@ func (w *wild) Everything(who int, frame []byte) {
 // Changes implements space.Out.
 func (w *wild) Changes(who int, frame []byte) {
 	if eye := w.eyes[who]; !w.lose {
+		eye.eventsInFrames += bytes.Count(frame, []byte("ouch"))
 		if _, err := eye.mirror.Take(Event, frame); err != nil {
 			eye.errs = append(eye.errs, fmt.Sprintf("%x: %v", frame, err))
 		}
@@ -108,15 +116,24 @@ func (w *wild) Shared(group int, frame []byte) {
 }
 
 func (w *wild) tick() {
+	for _, eye := range w.eyes {
+		clear(eye.heard)
+		eye.updated, eye.eventsInFrames, eye.mirror.spare = nil, 0, beast{}
+	}
 	w.head.seq++
 	w.area.Tick(w.head.append(nil), w)
 }
 
-func (w *wild) watch(id int, handle int32) {
+// eye returns a watcher, which it adds if necessary.
+func (w *wild) eye(id int) *spectator {
 	eye := w.eyes[id]
 	if eye == nil {
 		eye = &spectator{id: id, heard: map[int32]int{}, inView: map[int32]bool{}}
-		eye.mirror.OnEnter = func(e *Seen[beast]) { eye.entered(e, true) }
+		eye.mirror.OnEnter = func(e *Seen[beast]) {
+			eye.entered(e, true)
+			eye.updated = append(eye.updated, e.Handle)
+		}
+		eye.mirror.OnChange = func(e *Seen[beast]) { eye.updated = append(eye.updated, e.Handle) }
 		eye.mirror.OnLeave = func(e *Seen[beast]) { eye.entered(e, false) }
 		eye.mirror.OnEvent = func(e *Seen[beast], event int32, data []byte) {
 			if event != 7 || string(data) != "ouch" {
@@ -126,8 +143,22 @@ func (w *wild) watch(id int, handle int32) {
 		}
 		w.eyes[id] = eye
 	}
-	eye.handle = handle
+	return eye
+}
+
+func (w *wild) watch(id int, handle int32) {
+	eye := w.eye(id)
+	if eye.scout != nil {
+		w.unwatch(id)
+	}
+	eye.handle, eye.scout = handle, nil
 	w.area.Watch(handle, id)
+}
+
+func (w *wild) unwatch(id int) {
+	if g := w.area.Unwatch(id); g >= 0 {
+		delete(w.groups[g], id)
+	}
 }
 
 func (s *spectator) entered(e *Seen[beast], here bool) {
@@ -146,11 +177,18 @@ func cellOf(b *beast) (x, y int) {
 // view returns what brute force says that somebody sees.
 func (w *wild) view(s *spectator) map[int32]string {
 	me, out := w.beasts[s.handle], map[int32]string{}
+	if me == nil { // a watcher of circles needs no beast
+		me = new(beast)
+	}
 	mx, my := cellOf(me)
 	for handle, b := range w.beasts {
 		x, y := cellOf(b)
+		isNear := x >= mx-1 && x <= mx+1 && y >= my-1 && y <= my+1
+		if s.scout != nil {
+			isNear = b == me || isInCircles(s.scout.circles, b)
+		}
 		only, private := w.only[handle]
-		if x < mx-1 || x > mx+1 || y < my-1 || y > my+1 || private && b != me && !slices.Contains(only, s.id) {
+		if !isNear || private && b != me && !slices.Contains(only, s.id) {
 			continue
 		}
 		seen := *b
@@ -182,13 +220,16 @@ func (w *wild) check(t *rapid.T) {
 				heard[handle] = n
 			}
 		}
-		if len(eye.errs) > 0 || eye.mirror.Own() == nil || eye.mirror.Own().Handle != eye.handle {
+		if len(eye.errs) > 0 || eye.mirror.own != eye.handle {
 			t.Fatalf("watcher %d from %d: own %v, %v", eye.id, eye.handle, eye.mirror.Own(), eye.errs)
 		}
 		for handle, n := range heard {
 			if eye.heard[handle] < n {
 				t.Fatalf("watcher %d has heard %d of %d events of %d", eye.id, eye.heard[handle], n, handle)
 			}
+		}
+		if eye.scout != nil {
+			w.checkScout(t, eye, want)
 		}
 	}
 }
@@ -208,11 +249,16 @@ func (w *wild) pick(t *rapid.T) int32 {
 
 func (w *wild) remove(handle int32) {
 	for _, who := range w.area.Watchers(handle) {
-		if g := w.area.Unwatch(who); g >= 0 {
-			delete(w.groups[g], who)
-		}
+		w.unwatch(who)
 		delete(w.eyes, who)
 	}
+	for _, eye := range w.eyes {
+		if eye.handle == handle { // a watcher of circles stays
+			eye.handle = 0
+		}
+	}
+	only, isPrivate := w.only[handle]
+	w.carcasses[handle] = carcass{beast: *w.beasts[handle], only: only, isPrivate: isPrivate, emits: w.emits[handle]}
 	w.area.Remove(handle)
 	delete(w.beasts, handle)
 	delete(w.only, handle)
@@ -224,7 +270,7 @@ func (w *wild) actions(after func(*rapid.T)) map[string]func(*rapid.T) {
 	edit := func(fn func(t *rapid.T, b *beast)) func(*rapid.T) {
 		return func(t *rapid.T) { fn(t, w.beasts[w.pick(t)]) }
 	}
-	return map[string]func(*rapid.T){
+	actions := map[string]func(*rapid.T){
 		"add": func(t *rapid.T) {
 			b := &beast{HP: 5, Name: "n", Herd: rapid.Int64Range(0, 2).Draw(t, "herd"), Aim: 3}
 			place(t, b)
@@ -271,14 +317,14 @@ func (w *wild) actions(after func(*rapid.T)) map[string]func(*rapid.T) {
 			w.watch(rapid.SampledFrom(slices.Sorted(maps.Keys(w.eyes))).Draw(t, "eye"), w.pick(t))
 		},
 		"tick": func(t *rapid.T) {
-			for _, eye := range w.eyes {
-				clear(eye.heard)
-			}
 			w.tick()
 			after(t)
 			clear(w.emits)
+			clear(w.carcasses)
 		},
 	}
+	maps.Copy(actions, w.circleActions())
+	return actions
 }
 
 // TestViewsEqualBruteForce: after each tick, every watcher sees exactly what is near, with
@@ -302,10 +348,17 @@ func TestViewsHealAfterLostFrames(t *testing.T) {
 			w.lose = false
 		}
 		t.Repeat(actions)
+		actions["lose"](t) // it has the pending events
 		for id, eye := range w.eyes {
-			w.watch(id, eye.handle)
+			if was := eye.scout; was != nil {
+				eye.scout = nil // for a new snapshot
+				w.watchCircles(id, eye.handle, was.circles)
+			} else {
+				w.watch(id, eye.handle)
+			}
 		}
 		clear(w.emits)
+		clear(w.carcasses)
 		w.tick()
 		w.check(t)
 	})

@@ -13,7 +13,7 @@ import (
 	"github.com/troupe-go/troupe/gate/live"
 )
 
-type benchUnit struct {
+type areaUnit struct {
 	Pos    [2]float32 `live:"all,step=1/32,pack=16"`
 	HP     int32      `live:"all"`
 	Name   string     `live:"all"`
@@ -21,7 +21,7 @@ type benchUnit struct {
 	Owners []troupe.Ref
 }
 
-func (*benchUnit) LiveView() int32 { return 1 }
+func (*areaUnit) LiveView() int32 { return 1 }
 
 // BenchmarkAreaTick is one tick of an area with 5,000 values and no viewers. With churn, each tick replaces the first value.
 func BenchmarkAreaTick(b *testing.B) {
@@ -32,20 +32,20 @@ func BenchmarkAreaTick(b *testing.B) {
 	}{{1, false}, {10, false}, {100, false}, {1, true}} {
 		b.Run(fmt.Sprintf("moving=%d%%/churn=%t", c.percentMoving, c.churn), func(b *testing.B) {
 			random := rand.New(rand.NewPCG(1, 0))
-			newUnit := func() *benchUnit {
-				return &benchUnit{Pos: [2]float32{1000 * random.Float32(), 1000 * random.Float32()}, HP: 100, Name: "wolf"}
+			newUnit := func() *areaUnit {
+				return &areaUnit{Pos: [2]float32{1000 * random.Float32(), 1000 * random.Float32()}, HP: 100, Name: "wolf"}
 			}
-			var units []*benchUnit
+			var units []*areaUnit
 			for range count {
 				units = append(units, newUnit())
 			}
-			a := Area[benchUnit]{
-				Values: func(yield func(*benchUnit) bool) { slices.Values(units)(yield) },
-				Hidden: func(u *benchUnit) ([]troupe.Ref, bool) { return u.Owners, len(u.Owners) > 0 },
+			a := Area[areaUnit]{
+				Values: func(yield func(*areaUnit) bool) { slices.Values(units)(yield) },
+				Hidden: func(u *areaUnit) ([]troupe.Ref, bool) { return u.Owners, len(u.Owners) > 0 },
 				room:   new(roomCore),
 			}
-			at := func(u *benchUnit) (x, y float32) { return u.Pos[0], u.Pos[1] }
-			a.values.byPointer = map[*benchUnit]*shownValue[benchUnit]{}
+			at := func(u *areaUnit) (x, y float32) { return u.Pos[0], u.Pos[1] }
+			a.values.byPointer = map[*areaUnit]*shownValue[areaUnit]{}
 			require.NoError(b, a.values.space.Open(nil, live.Grid{Size: 1024, Cell: 64}, at))
 			a.sendChanges(nil)
 			step := float32(0.5)

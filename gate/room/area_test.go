@@ -5,6 +5,7 @@ package room_test
 import (
 	"context"
 	"fmt"
+	"maps"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -160,13 +161,18 @@ func changeAtRandom(r *cards.Ring, random *rand.Rand) {
 const spectatorID = 4
 
 func TestAreaShowsWhatIsNear(t *testing.T) {
-	for seed := range uint64(3) {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			if seed > 0 {
+	for seed := range uint64(6) {
+		hasVision := seed%2 == 1
+		t.Run(fmt.Sprintf("seed=%d,vision=%t", seed, hasVision), func(t *testing.T) {
+			if seed > 1 {
 				testlevel.Landing(t, "a simulation")
 			}
 			var z zone
-			inRing(t, 3, z.script(), func(t *testing.T, w *ringWorld) {
+			script := z.script()
+			if hasVision {
+				script = withVision(script)
+			}
+			inRing(t, 3, script, func(t *testing.T, w *ringWorld) {
 				random := rand.New(rand.NewPCG(seed, 0))
 				players := []*ringBot{w.connect(1), w.connect(2), w.connect(3)}
 				w.openRing(1, 2, 3)
@@ -185,7 +191,7 @@ func TestAreaShowsWhatIsNear(t *testing.T) {
 					require.Equal(t, rollsBack, err != nil, err)
 					if step%30 == 20 {
 						node := step / 30
-						[]func(int){w.Stop, w.Crash}[(int(seed)+node)%2](node)
+						[]func(int){w.Stop, w.Crash}[(int(seed)/2+node)%2](node)
 						w.Restart(node)
 						synctest.Sleep(15 * time.Second)
 					}
@@ -198,7 +204,9 @@ func TestAreaShowsWhatIsNear(t *testing.T) {
 					require.Equal(t, expectedSight(fighters, playerRef(spectatorID), *z.camera.Load()), spectator.sees(), "step %d", step)
 					for _, b := range players {
 						want := map[int64][2]float32{}
-						if i := slices.IndexFunc(fighters, func(f cards.Fighter) bool { return f.ID == b.id }); i >= 0 {
+						if i := slices.IndexFunc(fighters, func(f cards.Fighter) bool { return f.ID == b.id }); hasVision {
+							want = expectedVision(fighters, b.id)
+						} else if i >= 0 {
 							want = expectedSight(fighters, playerRef(b.id), fighters[i].Pos)
 						}
 						require.Equal(t, want, b.sees(), "step %d, %v", step, playerRef(b.id))
@@ -431,4 +439,74 @@ func TestAreaThatIsListedTwiceIsRefused(t *testing.T) {
 		err := w.open("ring", "first", "", w.connect(1).id)
 		require.ErrorContains(t, err, "lists a space twice")
 	})
+}
+
+func TestAreaEventsFollowTheirValue(t *testing.T) {
+	const rat, wolf, bear = 10, 11, 12
+	for name, removeRat := range map[string]func(list []*cards.Fighter) []*cards.Fighter{
+		"shift":          func(list []*cards.Fighter) []*cards.Fighter { return slices.Delete(list, 2, 3) },
+		"swap with last": func(list []*cards.Fighter) []*cards.Fighter { list[2] = list[4]; return list[:4] },
+		"new memory":     func(list []*cards.Fighter) []*cards.Fighter { return slices.Concat(list[:2], list[3:]) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			var z zone
+			inRing(t, 1, z.script(), func(t *testing.T, w *ringWorld) {
+				ann, _ := w.pair()
+				events := ann.recordEvents()
+				z.do(w, ann, func(r *cards.Ring) {
+					addFighter(r, rat, 6, 6)
+					addFighter(r, wolf, 6, 6).Hidden = true
+					addFighter(r, bear, 6, 6)
+				})
+				fight := func(r *cards.Ring) {
+					r.Area.Emit(fighter(r, rat), 1, []byte("dies"))
+					r.Area.Emit(fighter(r, wolf), 2, []byte("secret"))
+					r.Area.Emit(fighter(r, bear), 3, []byte("is hit"))
+					r.Doc.Data.Fighters = removeRat(r.Doc.Data.Fighters)
+				}
+				require.Error(t, z.run(w, ann.Throw, func(r *cards.Ring) error {
+					fight(r)
+					return cards.ErrRefused
+				}))
+				z.do(w, ann, fight)
+				require.Equal(t, []string{"10:1:dies", "12:3:is hit"}, events())
+				require.Equal(t, []int64{1, 2, bear}, slices.Sorted(maps.Keys(ann.sees())))
+			})
+		})
+	}
+}
+
+// After a deletion, the address of an element belongs to another fighter, which would get the first one's event.
+func TestElementsOfSlicesAreRefused(t *testing.T) {
+	for _, form := range []string{"Area", "SpaceOf"} {
+		t.Run(form, func(t *testing.T) {
+			var z zone
+			script := z.script()
+			withArea := script.Rules
+			script.Rules = func(r *cards.Ring) gameRules {
+				rules := withArea(r)
+				if form == "SpaceOf" {
+					rules.Spaces = []room.Space{room.SpaceOf(&r.Doc.Data.Fighters)}
+				}
+				return rules
+			}
+			inRing(t, 1, script, func(t *testing.T, w *ringWorld) {
+				ann, _ := w.pair()
+				events := ann.recordEvents()
+				z.do(w, ann, func(r *cards.Ring) {
+					d := &r.Doc.Data
+					d.Reserves = []cards.Fighter{{ID: 10, Hidden: true}, {ID: 11}}
+					d.Fighters = append(d.Fighters, &d.Reserves[0], &d.Reserves[1])
+				})
+				z.do(w, ann, func(r *cards.Ring) {
+					d := &r.Doc.Data
+					r.Area.Emit(&d.Reserves[0], 1, []byte("secret"))
+					d.Reserves, d.Fighters = slices.Delete(d.Reserves, 0, 1), d.Fighters[:3]
+				})
+				require.Empty(t, events())
+				require.Equal(t, []int64{1, 2}, slices.Sorted(maps.Keys(ann.sees())))
+				require.Equal(t, 1, w.timesLogged(`field=RingData.Reserves remedy="store pointers: replace []cards.Fighter with []*cards.Fighter"`))
+			})
+		})
+	}
 }

@@ -33,16 +33,29 @@ func (t *transcript) Everything(who int, f []byte) { t.add("everything", who, f)
 func (t *transcript) Changes(who int, f []byte)    { t.add("changes", who, f) }
 func (t *transcript) Shared(group int, f []byte)   { t.add("shared", group, f) }
 
-// TestShortWayWritesTheSame: frames do not show whether places were compared by shadow.Place.
-func TestShortWayWritesTheSame(t *testing.T) {
+// discard is an Out that drops all frames.
+type discard struct{}
+
+func (discard) Group(int, int, int)    {}
+func (discard) Everything(int, []byte) {}
+func (discard) Changes(int, []byte)    {}
+func (discard) Shared(int, []byte)     {}
+
+func newWalkerArea(t testing.TB, size, cell float32) *Area[walker, int] {
 	sight, err := shadow.CompileSight(reflect.TypeFor[walker]())
 	require.NoError(t, err)
+	a, err := New[walker, int](sight, size, cell, 1, func(w *walker) (x, y float32) { return w.Pos[0], w.Pos[1] }, nil)
+	require.NoError(t, err)
+	return a
+}
+
+// TestShortWayWritesTheSame: frames do not show whether places were compared by shadow.Place.
+func TestShortWayWritesTheSame(t *testing.T) {
 	walkers := make([]walker, 150)
 	rng := rand.New(rand.NewPCG(1, 2))
 	var areas [2]*Area[walker, int]
 	for i := range areas {
-		a, err := New[walker, int](sight, 400, 100, 1, func(w *walker) (x, y float32) { return w.Pos[0], w.Pos[1] }, nil)
-		require.NoError(t, err)
+		a := newWalkerArea(t, 400, 100)
 		for who := range walkers {
 			a.Watch(a.Add(&walkers[who]), who%8)
 		}

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
-// Watchers of circles. Each gets its own frames, which describe a grid of one cell. The client therefore keeps
-// an entity until a record says that it has left.
+// Watchers of circles. Each gets its own frames, which put all entities and the center into cell 0. The client
+// therefore keeps an entity until a record says that it has left.
 
 package space
 
@@ -97,10 +97,12 @@ func (a *Area[T, K]) sendVision(v *vision[T, K], head []byte, out Out[K]) {
 	v.hasSnapshot, v.lastOwn, v.lastTeam = true, v.own, team
 	v.lastCircles = append(v.lastCircles[:0], v.circles...)
 
-	const side, reach, onlyCell = 1, 0, 0
+	const reach, onlyCell = 0, 0
 	switch {
 	case needsSnapshot:
-		b := binary.AppendUvarint(append(a.frame[:0], side, reach), uint64(ownHandle))
+		// With the real side, a client that changes to Watch and loses that snapshot can still read the next frames.
+		b := binary.AppendUvarint(a.frame[:0], uint64(a.grid.side))
+		b = binary.AppendUvarint(append(b, reach), uint64(ownHandle))
 		a.frame = records.append(append(b, onlyCell), onlyCell, team)
 		out.Everything(v.key, a.frame)
 	case records.has(team):

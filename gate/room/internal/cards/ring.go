@@ -26,6 +26,8 @@ type RingData struct {
 	Chat     []string `live:"all"`
 	Fighters []*Fighter
 	Outbox   orm.Outbox
+	// Reserves is a slice whose elements a space must refuse.
+	Reserves []Fighter `orm:"-"`
 }
 
 // Fighter is a value of a space.
