@@ -8,7 +8,7 @@ import (
 	"unsafe"
 )
 
-// A Place is a fast path of Sight.Append, for entities in which usually only the position changes.
+// A Place is a fast path of Sight.Diff, for entities in which usually only the position changes.
 type Place struct {
 	offset uintptr
 	per    float32
@@ -29,11 +29,11 @@ const (
 	fewWords = 12
 )
 
-// Place returns the fast path for the first position (a pair of packed floats) of a Flat sight. It
-// returns nil if there is no position, if the other fields are too large, or if one of them is
-// deep.
+// Place returns the fast path for the first position (a pair of packed floats) that all viewers see
+// and that is not in a nested struct. It returns nil if there is no such position, if the other
+// fields are too large, or if one of them is deep.
 func (s *Sight) Place() *Place {
-	first := slices.IndexFunc(s.spots, func(t spot) bool { return t.per > 0 })
+	first := slices.IndexFunc(s.spots, func(t spot) bool { return t.per > 0 && t.who&All != 0 && t.group < 0 })
 	if first < 0 || slices.ContainsFunc(s.runs, func(r run) bool { return r.deep }) {
 		return nil
 	}

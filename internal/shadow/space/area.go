@@ -101,10 +101,7 @@ func New[T any, K comparable](sight *shadow.Sight, size, cellSize float32, seen 
 	a := &Area[T, K]{
 		sight: sight, grid: g, at: at, team: team, flat: sight.Flat(shadow.All), used: true,
 		cells: make([]cell[T, K], g.side*g.side), watchers: make(map[K]*watcher[T, K]), teams: make(map[int64]int), byKey: make(map[groupKey]int),
-		visions: make(map[K]*vision[T, K]),
-	}
-	if a.flat && team == nil {
-		a.place = sight.Place()
+		place: sight.Place(), visions: make(map[K]*vision[T, K]),
 	}
 	return a, nil
 }
@@ -228,7 +225,8 @@ func (a *Area[T, K]) compareAll() {
 				a.log.of(e) // even a move that changes no field can cross a circle
 			}
 		}
-		if to == e.cell && a.place != nil && !e.again && e.only == nil && len(e.events) == 0 {
+		isPlain := to == e.cell && !e.again && e.only == nil && len(e.events) == 0
+		if isPlain && a.place != nil && (a.team == nil || a.team(e.live) == e.team) {
 			if field, ok := a.place.Step(pointer(e.live), pointer(&e.shadow)); ok {
 				if field != 0 {
 					a.now(to).all.place(e.handle, field)

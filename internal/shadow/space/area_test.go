@@ -104,3 +104,46 @@ func TestShortWayWritesTheSame(t *testing.T) {
 		require.Equal(t, want, got, "tick %d", tick)
 	}
 }
+
+// A soldier has one field for each buffer of a shadow.Look, so the order of its encoded fields is fixed.
+type soldier struct {
+	Aim  [2]float32 `live:"team,step=1/32,pack=16"`
+	Pos  [2]float32 `live:"all,step=1/32,pack=16"`
+	Team int64
+}
+
+func TestShortWayKeepsTeamsApart(t *testing.T) {
+	sight, err := shadow.CompileSight(reflect.TypeFor[soldier]())
+	require.NoError(t, err)
+	soldiers := make([]soldier, 20)
+	var areas [2]*Area[soldier, int]
+	for i := range areas {
+		at, team := func(s *soldier) (x, y float32) { return s.Pos[0], s.Pos[1] }, func(s *soldier) int64 { return s.Team }
+		areas[i], err = New[soldier, int](sight, 40, 10, 1, at, team)
+		require.NoError(t, err)
+		for who := range soldiers {
+			areas[i].Watch(areas[i].Add(&soldiers[who]), who%4)
+		}
+		areas[i].WatchCircles(1, []Circle{{5, 5, 6}}, 4)
+	}
+	short, long := areas[0], areas[1]
+	require.NotNil(t, short.place)
+	long.place = nil
+	rng := rand.New(rand.NewPCG(1, 2))
+	for tick := range 200 {
+		for range 5 {
+			switch s := &soldiers[rng.IntN(len(soldiers))]; rng.IntN(4) {
+			case 0:
+				s.Team = rng.Int64N(3)
+			case 1:
+				s.Aim[0]++
+			default:
+				s.Pos[rng.IntN(2)] += rng.Float32()
+			}
+		}
+		var got, want transcript
+		short.Tick(nil, &got)
+		long.Tick(nil, &want)
+		require.Equal(t, want, got, "tick %d", tick)
+	}
+}
