@@ -35,9 +35,10 @@ type Area[T any, K comparable] struct {
 	teams    map[int64]int    // number of watchers per team
 	removed  []*entity[T, K]  // the entities that leave in this tick
 
-	visions map[K]*vision[T, K]
-	log     changeLog[T, K]
-	buffers visionBuffers
+	visions    map[K]*vision[T, K]
+	hasVisions bool // len(visions) > 0
+	log        changeLog[T, K]
+	buffers    visionBuffers
 
 	look    shadow.Look
 	used    bool // look has changes
@@ -50,19 +51,21 @@ type Area[T any, K comparable] struct {
 type entity[T any, K comparable] struct {
 	// Each tick reads the fields up to shadow.
 	live   *T
-	last   *final[T]   // set by Remove
-	only   *private[K] // nil: visible to all watchers
-	events []byte
-	x, y   float32 // the position at the last tick, or at the removal
-	cell   int     // -1: not shown yet
+	last   *final[T] // set by Remove
+	x, y   float32   // the position at the last tick, or at the removal
+	cell   int       // -1: not shown yet
+	team   int64
 	handle int32
-	again  bool // it must be sent in full again
-	shadow T
+	// isSimple allows the fast path Area.place: the entity is public, has no events, and stays in its cell.
+	isSimple bool
+	shadow   T
 
-	team     int64
+	again    bool // it must be sent in full again
+	events   []byte
 	watchers []*watcher[T, K]
-	change   int32 // index in Area.log, if the log has the entity
-	listed   bool  // in Area.private
+	only     *private[K] // nil: visible to all watchers
+	change   int32       // index in Area.log, if the log has the entity
+	listed   bool        // in Area.private
 }
 
 // final is an entity as it was when it was removed.
@@ -185,7 +188,7 @@ func (a *Area[T, K]) Near(x, y float32) iter.Seq2[int32, *T] {
 // Emit shows an event of an entity in the next tick. data is copied.
 func (a *Area[T, K]) Emit(handle int32, event int32, data []byte) {
 	if e := a.find(handle); e != nil {
-		e.events = appendEvent(e.events, event, data)
+		e.events, e.isSimple = appendEvent(e.events, event, data), false
 	}
 }
 
@@ -209,7 +212,6 @@ func (a *Area[T, K]) Tick(head []byte, out Out[K]) {
 
 // compareAll encodes the changes of all entities. Most of them stand still or only move, which needs no call of compare.
 func (a *Area[T, K]) compareAll() {
-	hasVisions := a.hasVisions()
 	for _, e := range a.entities {
 		if e == nil {
 			continue
@@ -218,26 +220,29 @@ func (a *Area[T, K]) compareAll() {
 			a.leave(e)
 			continue
 		}
-		to := e.cell
-		if x, y := a.at(e.live); x != e.x || y != e.y || to < 0 {
-			e.x, e.y, to = x, y, a.grid.cell(x, y)
-			if hasVisions {
+		x, y := a.at(e.live)
+		if x != e.x || y != e.y {
+			e.x, e.y = x, y
+			if a.grid.cell(x, y) != e.cell {
+				e.isSimple = false
+			}
+			if a.hasVisions {
 				a.log.of(e) // even a move that changes no field can cross a circle
 			}
 		}
-		isPlain := to == e.cell && !e.again && e.only == nil && len(e.events) == 0
-		if isPlain && a.place != nil && (a.team == nil || a.team(e.live) == e.team) {
+		if e.isSimple && (a.team == nil || a.team(e.live) == e.team) {
 			if field, ok := a.place.Step(pointer(e.live), pointer(&e.shadow)); ok {
 				if field != 0 {
-					a.now(to).all.place(e.handle, field)
-					if hasVisions {
+					a.now(e.cell).all.place(e.handle, field)
+					if a.hasVisions {
 						a.log.addPlace(e, field)
 					}
 				}
 				continue
 			}
 		}
-		a.compare(e, to, a.teamOf(e))
+		a.compare(e, a.grid.cell(e.x, e.y), a.teamOf(e))
+		e.isSimple = a.place != nil && e.only == nil
 	}
 }
 
@@ -272,7 +277,7 @@ func (a *Area[T, K]) compare(e *entity[T, K], to int, team int64) {
 		a.move(e, to, team)
 		return
 	}
-	if a.flat && e.only == nil && !a.hasVisions() {
+	if a.flat && e.only == nil && !a.hasVisions {
 		a.append(e)
 		return
 	}
@@ -281,7 +286,7 @@ func (a *Area[T, K]) compare(e *entity[T, K], to int, team int64) {
 	if n == 0 && len(e.events) == 0 {
 		return
 	}
-	if a.hasVisions() {
+	if a.hasVisions {
 		a.log.addLook(e, &a.look)
 	}
 	s := a.records(e)
@@ -357,7 +362,7 @@ func (a *Area[T, K]) move(e *entity[T, K], to int, team int64) {
 	for _, w := range e.watchers {
 		a.markDue(w)
 	}
-	if a.hasVisions() {
+	if a.hasVisions {
 		*a.log.of(e) = change{needsFullState: true, events: e.events}
 	}
 	s := a.records(e)
@@ -393,7 +398,7 @@ func (a *Area[T, K]) leave(e *entity[T, K]) {
 	a.records(e).all.open(e.handle, Left)
 	a.unlink(e)
 	a.removed = append(a.removed, e)
-	if a.hasVisions() {
+	if a.hasVisions {
 		a.log.of(e)
 	}
 }

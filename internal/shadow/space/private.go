@@ -25,6 +25,7 @@ func (a *Area[T, K]) Only(handle int32, who ...K) {
 		e.only = &private[K]{may: make(map[K]struct{}, len(who)), shown: make(map[K]int)}
 		e.again = e.cell >= 0
 	}
+	e.isSimple = false
 	if !e.listed {
 		e.listed = true
 		a.private = append(a.private, e)
@@ -33,7 +34,7 @@ func (a *Area[T, K]) Only(handle int32, who ...K) {
 	for _, k := range who {
 		e.only.may[k] = struct{}{}
 	}
-	if a.hasVisions() {
+	if a.hasVisions {
 		a.log.of(e)
 	}
 }

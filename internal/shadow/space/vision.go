@@ -41,7 +41,7 @@ func (a *Area[T, K]) WatchCircles(own int32, circles []Circle, who K) {
 	v := a.visions[who]
 	if v == nil {
 		v = &vision[T, K]{key: who}
-		a.visions[who] = v
+		a.visions[who], a.hasVisions = v, true
 	}
 	v.own, v.circles = a.find(own), v.circles[:0]
 	for _, c := range circles {
@@ -51,11 +51,9 @@ func (a *Area[T, K]) WatchCircles(own int32, circles []Circle, who K) {
 	}
 }
 
-func (a *Area[T, K]) hasVisions() bool { return len(a.visions) > 0 }
-
 // sendVisions sends each watcher of circles at most one frame.
 func (a *Area[T, K]) sendVisions(head []byte, out Out[K]) {
-	if !a.hasVisions() {
+	if !a.hasVisions {
 		return
 	}
 	a.log.handles.grow(len(a.entities))

@@ -84,6 +84,7 @@ func (a *Area[T, K]) watch(e *entity[T, K], who K) {
 // Unwatch removes a watcher, and returns the group that it was in, or -1.
 func (a *Area[T, K]) Unwatch(who K) (group int) {
 	delete(a.visions, who)
+	a.hasVisions = len(a.visions) > 0
 	w := a.watchers[who]
 	if w == nil {
 		return -1
