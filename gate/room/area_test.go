@@ -164,7 +164,7 @@ func TestAreaShowsWhatIsNear(t *testing.T) {
 	for seed := range uint64(6) {
 		hasVision := seed%2 == 1
 		t.Run(fmt.Sprintf("seed=%d,vision=%t", seed, hasVision), func(t *testing.T) {
-			if seed > 1 {
+			if seed > 0 {
 				testlevel.Landing(t, "a simulation")
 			}
 			var z zone
