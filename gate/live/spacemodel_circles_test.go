@@ -83,6 +83,13 @@ func (w *wild) circleActions() map[string]func(*rapid.T) {
 			edge := space.Circle{X: b.Pos[0] - 3, Y: b.Pos[1] + 4, Radius: 5}
 			w.watchCircles(eye.id, eye.handle, append(slices.Clone(eye.scout.circles), edge))
 		},
+		"flee and die": func(t *rapid.T) {
+			handle := w.pick(t)
+			w.beasts[handle].Pos = [2]float32{worldSize, worldSize}
+			w.emits[handle]++
+			w.area.Emit(handle, 7, []byte("ouch"))
+			w.remove(handle)
+		},
 		"creep": func(t *rapid.T) { // less than a step of the encoding
 			w.beasts[w.pick(t)].Pos[0] += 1.0 / 1024
 		},

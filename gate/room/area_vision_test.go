@@ -66,6 +66,15 @@ func TestEventsInTheFog(t *testing.T) {
 		})
 		require.Equal(t, []string{"15:1:at the base"}, events())
 
+		z.do(w, ann, func(r *cards.Ring) { fighter(r, lurker).Pos = [2]float32{6, 6} })
+		require.Contains(t, ann.sees(), int64(lurker))
+		z.do(w, ann, func(r *cards.Ring) {
+			fighter(r, lurker).Pos = [2]float32{9, 9}
+			r.Area.Emit(fighter(r, lurker), 2, []byte("dies in the fog"))
+			removeFighter(r, lurker)
+		})
+		require.Empty(t, events())
+
 		var left []int64
 		ann.mu.Lock()
 		ann.fighters.OnLeave = func(f *live.Seen[bots.FighterState]) { left = append(left, f.State.ID) }
