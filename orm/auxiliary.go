@@ -32,7 +32,7 @@ func (p privateDB) MarkAuxiliary(owner private.Owner, data any) {
 
 // maxBytesOf returns the size above which a document is refused.
 func (db *DB) maxBytesOf(b *binding) int {
-	if b.auxiliary {
+	if b.auxiliary || b.hasReserve {
 		return auxiliarySizeFactor * db.cfg.MaxDocBytes
 	}
 	return db.cfg.MaxDocBytes

@@ -178,6 +178,10 @@ func (db *DB) adopt(ctx context.Context, owner Owner, ownerKey string, b *bindin
 	if db.shortLived[b.typ] {
 		u.hasShortLived.Store(true)
 	}
+	if u.actor != nil && b.typ.isLibrary() && private.IsExpendable(private.StructOf(u.actor)) {
+		u.expendable = true
+		u.lossLogged.Store(true)
+	}
 	db.checkSavedTogether(u)
 	return u, nil
 }

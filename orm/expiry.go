@@ -19,7 +19,7 @@ func (u *unit) BindTurns(turns expiry.Turns) expiry.Flusher {
 // Unsaved implements expiry.Attachment. A write in flight counts, because a new owner may refuse it (O4).
 func (u *unit) Unsaved() bool {
 	unconfirmed := u.sent != nil && (!u.sent.isDone() || u.sent.err != nil)
-	return unconfirmed || u.changed()
+	return !u.expendable && (unconfirmed || u.changed())
 }
 
 // flusher implements expiry.Flusher without adding a method to DB.

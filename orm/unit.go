@@ -58,6 +58,8 @@ type unit struct {
 	turn    turnState
 	// alone is true if the database has refused the last group; see job.alone.
 	alone bool
+	// expendable is true if the owner embeds private.Expendable.
+	expendable bool
 	// failure is 0 unless the runtime is discarding the owner on purpose.
 	failure instance.Failure
 	// failed is the error of the last Deactivate, until a save succeeds.
@@ -71,6 +73,8 @@ type unit struct {
 	history *historyObserver
 	// visit is nil unless the owner was activated for a visit.
 	visit *visit
+	// reserve is nil unless the owner is a room that lasts.
+	reserve *reserve
 
 	// reportedAt is when reportUnsaved last logged an error, in nanoseconds
 	// since DB.begun, or 0. Any goroutine.
@@ -126,6 +130,8 @@ type binding struct {
 	hasFallbackMail bool
 	// auxiliary: the document has other limits; see auxiliary.go.
 	auxiliary bool
+	// hasReserve: the document can exceed its limit; see reserve.go.
+	hasReserve bool
 	// unused: the row has never held a document; see unused.go. rowToken is its token, unless a write has failed.
 	unused bool
 	// maxBytes bounds the size of the document between turns.
@@ -394,7 +400,11 @@ const writeOverheadBytes = 128
 // prepare is DB.prepare for a loaded document. If the game has overwritten its Doc, Data no longer belongs to
 // its key. The owner then ends, because a save of the other documents would save a part of a turn.
 func (u *unit) prepare(b *binding) (Write, error) {
-	if !b.isOverwritten() || !b.changed() {
+	isIntact := !b.isOverwritten() || !b.changed()
+	if isIntact && u.reserve != nil {
+		return u.reserve.prepare(b, u.tx != nil)
+	}
+	if isIntact {
 		return u.db.prepare(b)
 	}
 	err := b.overwrittenError()

@@ -47,7 +47,10 @@ func (db *DB) onTrouble(u *unit, err error) {
 
 // checkSize warns once when a document exceeds 3/4 of Config.MaxDocBytes.
 func (u *unit) checkSize(b *binding, size int) {
-	limit := u.db.maxBytesOf(b)
+	limit := u.db.cfg.MaxDocBytes
+	if b.auxiliary {
+		limit = u.db.maxBytesOf(b)
+	}
 	if b.large || size <= limit-limit/4 {
 		return
 	}

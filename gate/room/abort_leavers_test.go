@@ -38,7 +38,7 @@ func (l *ruleLog) all() []string {
 // game has a command that always panics, and a result of 7 gold. onLeave runs in Rules.Status.
 func (l *ruleLog) game(onLeave func(c *cards.Casino)) release {
 	return release{move: brokenDuel.move, rules: func(c *cards.Casino, r *gameRules) {
-		r.MaxPause = time.Minute
+		r.MaxDuration, r.MaxPause = time.Hour, time.Minute
 		r.Status = func(seat room.Seat, status room.Status) {
 			if status == room.Gone {
 				l.add("Status %d", seat)

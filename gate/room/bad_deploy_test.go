@@ -130,7 +130,7 @@ func TestCommandThatWorksForOthers(t *testing.T) {
 }
 
 func TestSecondPanicAtATablePausesItUntilMaxPause(t *testing.T) {
-	limited := release{move: brokenDuel.move, rules: func(_ *cards.Casino, r *gameRules) { r.MaxPause = time.Minute }}
+	limited := release{move: brokenDuel.move, rules: func(_ *cards.Casino, r *gameRules) { r.Endless, r.MaxPause = false, time.Minute }}
 	inCasino(t, 1, limited, func(t *testing.T, w *casino) {
 		players, _ := w.gamble(1, 2, 3)
 		require.NoError(t, players[0].bet(40))
@@ -159,7 +159,7 @@ func TestMissingKindPausesItsRooms(t *testing.T) {
 	testlevel.Landing(t, "a simulation")
 	limited := release{rules: func(c *cards.Casino, r *gameRules) {
 		workingDuel.rules(c, r)
-		r.MaxPause = 4 * time.Minute
+		r.Endless, r.MaxPause = false, 4*time.Minute
 	}}
 	ends := map[string]func(w *casino){
 		"abort of the player": func(w *casino) { require.NoError(w.t, w.call(playerRef(2), "AbortRoom")) },

@@ -115,7 +115,11 @@ func (r *roomCore) runCommand(seat Seat, method int32, run func() ([]byte, error
 	if isRetry {
 		return r.retry(player, method, run, rollBack)
 	}
-	reply, err = run()
+	if r.sizeGuard.isChecking() {
+		reply, err = r.sizeGuard.runCommand(method, run)
+	} else {
+		reply, err = run()
+	}
 	hasFailedBefore := isSuspect || method == r.record.Data.BrokenCommand
 	if err == nil && hasFailedBefore {
 		r.noteSuccess(player, method)

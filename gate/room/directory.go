@@ -8,6 +8,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -131,6 +132,9 @@ func (d *directory) pick(ctx context.Context, m pickRequest) (pickReply, error) 
 		return pickReply{}, err
 	}
 	wanted := m.Wanted
+	mode := strings.TrimPrefix(d.Key(), directoryKey(wanted.Kind, ""))
+	lines := svc.linesOf(wanted.Kind, mode)
+	wanted.OnlyNew = wanted.OnlyNew && lines == 0
 	suits := func(room *indexedRoom) bool {
 		return room.suits(wanted) && !svc.documents().OnFailedShard(troupe.Name(wanted.Kind, room.key))
 	}
@@ -142,6 +146,9 @@ func (d *directory) pick(ctx context.Context, m pickRequest) (pickReply, error) 
 	if room == nil {
 		if !wanted.MayOpen {
 			return pickReply{Refusal: ErrNoRoom}, nil
+		}
+		if lines > 0 {
+			return d.pickLine(ctx, m, mode, lines)
 		}
 		code, planned := svc.drawRoom(wanted.Kind)
 		err := d.learnSize(ctx, planned)
@@ -163,6 +170,10 @@ func (d *directory) learnSize(ctx context.Context, room troupe.Ref) error {
 	if d.maxPlayers > 0 {
 		return nil
 	}
+	return d.askSize(ctx, room)
+}
+
+func (d *directory) askSize(ctx context.Context, room troupe.Ref) error {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	reply, err := call[sizeReply](ctx, d, room, sizeRequest{})

@@ -26,6 +26,7 @@
 //   - The room: [Room.Start], [Rules], [Info], [Seat], [Room.StatusAt], [Room.End].
 //   - The player: [Player.Start], [Options], [State], [Result].
 //   - Turns: [Room.SetTimeout]. Movement: [SpaceOf], [Area]. Events: [Room.Emit].
+//   - Maps of a lasting world: [Config.Places], [Room.DeleteRoom].
 //   - Entry fees and chips: [Player.PayIn], [Room.MoveStake].
 //
 // # Getting into a room

@@ -55,6 +55,7 @@ var (
 	errStepWithoutPayIn  = fmt.Errorf("%w: a step with a room.Seat, in a transaction with a player, must call PayIn, so that an abort can return the price; "+
 		"if there is nothing to return, call PayIn(seat, 0)", troupe.ErrBadConfig)
 
+	errEndOfPlace    = fmt.Errorf("%w: neither End nor a timeout without Rules.Timeout ends a place; to delete its state, call DeleteRoom", troupe.ErrBadConfig)
 	errNoPart        = fmt.Errorf("%w: add room.Part(room.Config{}) to server.Config.Parts", troupe.ErrBadConfig)
 	errNoParties     = fmt.Errorf("%w: parties are off; set MaxParty in room.Config", troupe.ErrBadConfig)
 	errNoPartySearch = fmt.Errorf("%w: parties cannot search; set MaxParty in matchmaking.Config too", troupe.ErrBadConfig)

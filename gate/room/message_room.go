@@ -50,6 +50,8 @@ type openRequest struct {
 	Remember bool `json:",omitzero"`
 	// Polls reports that the caller is one of the players; see briefReservation.
 	Polls bool `json:",omitzero"`
+
+	place bool // the room opens itself
 }
 
 func (openRequest) operation() operation { return opOpen }

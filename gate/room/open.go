@@ -54,8 +54,10 @@ func openForMatch(ctx context.Context, node *troupe.Node, room troupe.Ref, queue
 //
 // If Open returns nil, the room is saved with all its players. ErrNotFree, ErrNotOpened and a UserError
 // of Rules.Open mean that the room has not opened, and that the call may be repeated. After any other
-// error, the outcome is unknown: repeat the call. For a room that has opened, Open does nothing and
-// returns nil, until 24 hours after the room's deletion.
+// error, the outcome is unknown: repeat the call.
+//
+// A key opens once, until 24 hours after the room's deletion. A later call returns nil if the room has these players, or if they
+// can join it with JoinRoom. Otherwise it fails with ErrLocked, or with ErrNoRoom if the room is over. A place needs no Open.
 func Open(ctx context.Context, from troupe.Caller, room troupe.Ref, mode string, players ...troupe.Ref) error {
 	return open(ctx, from, room, openRequest{Mode: mode, Remember: true, Entries: entriesOf(players)})
 }
@@ -111,7 +113,7 @@ func open(ctx context.Context, from troupe.Caller, room troupe.Ref, m openReques
 	return nil
 }
 
-// hasOpened reports whether the database has the opening of a room. A random key is always new.
+// hasOpened reports whether the database has the opening of a room, and then returns the result of Open. A random key is always new.
 func hasOpened(ctx context.Context, from troupe.Caller, room troupe.Ref, m openRequest) (bool, error) {
 	svc, err := serviceOf(from)
 	if err != nil || !m.Remember {
@@ -119,7 +121,13 @@ func hasOpened(ctx context.Context, from troupe.Caller, room troupe.Ref, m openR
 	}
 	var d record
 	_, err = svc.db.Read(ctx, room, &d)
-	return !d.Opened.IsZero(), err
+	if err != nil || d.Opened.IsZero() {
+		return false, err
+	}
+	if refusal := d.refusalOfRepetition(m); refusal != nil {
+		return true, refusal
+	}
+	return true, nil
 }
 
 func checkOpening(from troupe.Caller, room troupe.Ref, m openRequest) error {
@@ -133,6 +141,8 @@ func checkOpening(from troupe.Caller, room troupe.Ref, m openRequest) error {
 	case !isKey(room.Name):
 		return fmt.Errorf("%w: a room needs a string key of 1 to %d bytes without control characters, as in troupe.Name(kind, key)",
 			troupe.ErrBadArguments, maxNameBytes)
+	case svc.placeOf(room) != "":
+		return fmt.Errorf("%w: %v is a place, which opens at its first message; players enter it with JoinRoom", troupe.ErrBadArguments, room)
 	case len(m.Entries) == 0 || len(m.Entries) > maxPlayers:
 		return fmt.Errorf("%w: a room has 1 to %d players, not %d", troupe.ErrBadArguments, maxPlayers, len(m.Entries))
 	}

@@ -80,6 +80,14 @@ func (o *orphan) AbortRoom(ctx context.Context) error {
 	return o.room.AbortRoom(ctx)
 }
 
+// DeleteRoom is Room.DeleteRoom.
+func (o *orphan) DeleteRoom(ctx context.Context) error {
+	if o.room.yieldsToKind() {
+		return errKindIsBack
+	}
+	return o.room.DeleteRoom(ctx)
+}
+
 func (r *roomCore) isOrphan() bool { return r.doc == nil }
 
 // yieldsToKind stops an orphan whose kind has returned, and reports whether it has.

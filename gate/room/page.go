@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// The admin page. It reads only the database, so only an abort or a removal activates a room.
+// The admin page. It reads only the database, so only an abort, a deletion or a removal activates a room.
 
 package room
 
@@ -43,6 +43,7 @@ func mountPage(desk *admin.Desk, svc *service) {
 	mux.Handle("POST /list", servingJSON(p.list)) // a POST keeps names out of the logs of proxies
 	mux.Handle("GET /show", servingJSON(p.show))
 	mux.Handle("POST /abort", servingJSON(p.abort))
+	mux.Handle("POST /delete", servingJSON(p.delete))
 	mux.Handle("POST /remove", servingJSON(p.remove))
 	mux.Handle("GET /house", servingJSON(p.house))
 	desk.Mount(pageName, admin.Guarded{Handler: mux})
@@ -117,6 +118,16 @@ func (p *adminPage) roomOf(ctx context.Context, player troupe.Ref) (troupe.Ref, 
 
 // abort has the same permission and audit entry as a call of AbortRoom in the console.
 func (p *adminPage) abort(r *http.Request) (any, error) {
+	return p.callRoom(r, admin.Act{Right: admin.Change, Support: true, Do: "call", Method: "AbortRoom"})
+}
+
+// delete has the same permission and audit entry as a call of DeleteRoom in the console.
+func (p *adminPage) delete(r *http.Request) (any, error) {
+	return p.callRoom(r, admin.Act{Right: admin.Change, Do: "call", Method: "DeleteRoom"})
+}
+
+// callRoom calls act.Method of the room that the request names.
+func (p *adminPage) callRoom(r *http.Request, act admin.Act) (any, error) {
 	var body struct{ Ref, Why string }
 	err := admin.ReadJSON(r, 16<<10, &body)
 	if err != nil {
@@ -126,7 +137,7 @@ func (p *adminPage) abort(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	act := admin.Act{Right: admin.Change, Support: true, Do: "call", Ref: ref, Method: "AbortRoom", Why: body.Why}
+	act.Ref, act.Why = ref, body.Why
 	var result struct {
 		Unchanged string `json:"unchanged,omitempty"`
 	}

@@ -40,6 +40,8 @@ type shownRoom struct {
 	Cause   string      `json:"cause,omitempty"` // of a pause
 	Seats   []shownSeat `json:"seats"`
 	House   shownSums   `json:"house"`
+	// Lasting reports that an abort keeps the room's state.
+	Lasting bool `json:"lasting,omitempty"`
 }
 
 type shownSeat struct {
@@ -72,6 +74,7 @@ func shownState(d *record) string {
 func (p *adminPage) describe(ref troupe.Ref, d *record) shownRoom {
 	room := shownRoom{
 		Ref: admin.FormatRef(ref), Mode: d.Mode, Label: d.Label, State: shownState(d), Opened: d.Opened, Seats: []shownSeat{}, House: shownSums(d.House),
+		Lasting: d.outlastsPlayers(),
 	}
 	room.Node, _ = p.desk.Node().Inspect().Where(ref)
 	if d.isPaused() {

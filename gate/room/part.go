@@ -40,6 +40,14 @@ type Config struct {
 	// PublicRooms allows List, Player.JoinOrOpen, Player.JoinAny and the Access Public. It adds the
 	// document type troupe_room_listing, and so a table.
 	PublicRooms bool
+	// Places names the rooms that are places, such as the maps of a world. A place opens at its first message, needs no
+	// player, and stays until Room.DeleteRoom. Places returns the largest number of lines, which are copies of the place, or 0
+	// if the kind has no place with that name. The key of the first line is the name, and those of the others are "name~2"
+	// and so on. The mode of each line is the name, and Player.JoinOrOpen opens another line while all are full.
+	//
+	// Clients can choose name, so return 0 for each name that the game does not know. Any goroutine may call Places,
+	// and it must not block. It adds the document type troupe_room_place, and so a table.
+	Places func(node *troupe.Node, kind, name string) (lines int)
 }
 
 // Part returns the server part "room". A server has one such part, for all its kinds of room. The
@@ -86,6 +94,9 @@ func Part(cfg Config) server.Part {
 		part.Kinds = append(part.Kinds, troupe.Virtual[directory](directoryKind))
 		part.Documents = append(part.Documents, orm.Document[storedListing]("troupe_room_listing", orm.ShortLived()))
 	}
+	if cfg.Places != nil {
+		part.Documents = append(part.Documents, orm.Document[storedPlace]("troupe_room_place", orm.ShortLived()))
+	}
 	return part
 }
 
@@ -114,8 +125,10 @@ type service struct {
 	monitor *monitor
 	// failedStarts counts the activations of rooms that have failed after Start.
 	failedStarts panicCounts
-	faulty       faultyCommands
-	started      time.Time
+	// overflows counts the restarts of rooms whose state could not be saved.
+	overflows panicCounts
+	faulty    faultyCommands
+	started   time.Time
 	// misconfigured is when reportConfig has last logged, in Unix seconds.
 	misconfigured atomic.Int64
 }

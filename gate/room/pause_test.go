@@ -144,12 +144,13 @@ func TestPauseEndsDespiteRestarts(t *testing.T) {
 		broken := brokenReleases[name]
 		limited := release{state: broken.state, cannotActivate: name == "activation", rules: func(c *cards.Casino, r *gameRules) {
 			r.MaxPause, r.Keep = 2*time.Minute, time.Second
+			r.MaxDuration = time.Hour
 			if broken.rules != nil {
 				broken.rules(c, r)
 			}
 		}}
 		t.Run(name, func(t *testing.T) {
-			inCasino(t, 1, release{}, func(t *testing.T, w *casino) {
+			inCasino(t, 1, release{rules: func(_ *cards.Casino, r *gameRules) { r.Endless = false }}, func(t *testing.T, w *casino) {
 				players, _ := w.gamble(1)
 				for range 3 {
 					w.deploy(limited)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 // A room has two documents, which are saved together: the game's state, and the package's record of
-// the members. A party has only a record. A public room also has a listing.
+// the members. A party has only a record. A public room also has a listing, and a place a storedPlace.
 
 package room
 
@@ -19,7 +19,7 @@ type record struct {
 	// Due is when the watchdog activates the actor.
 	Due time.Time `orm:"index"`
 	// Members are in the order of the seats, or of joining the party. A record without members is
-	// that of a deleted room with Remember or HasState.
+	// that of a place, or of a deleted room with Remember or HasState.
 	Members []member
 	Opened  time.Time
 
@@ -57,6 +57,12 @@ type record struct {
 	// Size and KeepEmpty are the arguments of Room.SetMaxPlayers and Room.SetKeepEmpty.
 	Size      int           `orm:"omitzero"`
 	KeepEmpty time.Duration `orm:"omitzero"`
+
+	// Place and Endless mark a room that lasts; see room_lasting.go.
+	Place   bool `orm:"omitzero"`
+	Endless bool `orm:"omitzero"`
+	// Discarded reports that the game's state was deleted, because the database has refused it.
+	Discarded bool `orm:"omitzero"`
 
 	Pot int64 `orm:"omitzero"`
 	// House has the sums since the opening, and Booked the part that the books have. Booking has no ID unless it is in transit.
@@ -124,7 +130,7 @@ type member struct {
 	silence int `orm:"-"`
 }
 
-func (r *record) exists() bool { return len(r.Members) > 0 }
+func (r *record) exists() bool { return len(r.Members) > 0 || r.Place }
 
 func (r *record) ended() bool { return !r.Ended.IsZero() }
 

@@ -38,11 +38,12 @@ type roomFields roomCore
 
 func (r *Room[S, T, R]) core() *roomCore { return (*roomCore)(&r.roomFields) }
 
-// roomCore has the logic of a Room. Start sets its first four fields.
+// roomCore has the logic of a Room. Start sets its first five fields.
 type roomCore struct {
 	*troupe.Actor
 	self troupe.Ref // the room, which is not the actor in an orphan
 	doc  document   // Room.Doc, or nil in an orphan
+	data any        // points to Doc.Data, or is nil in an orphan
 	game gameRules
 	private.OwnRollbacks
 
@@ -64,6 +65,10 @@ type roomCore struct {
 	offers map[troupe.Ref]entry // of the players who are calling Open themselves
 	saves  saves
 	large  *largeRoom // nil unless the room is large
+	// sizeGuard is nil unless the room lasts.
+	sizeGuard *sizeGuard
+	// place is loaded only in a place.
+	place orm.Doc[storedPlace]
 	// trackers has Now of each live.Tracker of the room.
 	trackers []func()
 	// delivering has the players whose results are in transit, by pass. The Ref is zero while the result is being saved.
@@ -72,7 +77,7 @@ type roomCore struct {
 	booking                  bool // a booking is being saved, or is in transit
 	bookedAt, retryBookingAt int  // in checks
 	// These are the times of the last log lines.
-	refusedSettlement, delayedBooking, cutLabel time.Time
+	refusedSettlement, refusedCommand, delayedBooking, cutLabel time.Time
 
 	listing     orm.Doc[storedListing]
 	listable    bool   // listing is loaded
@@ -125,7 +130,7 @@ func (r *roomCore) start(ctx context.Context, rules plainRules, data any) error 
 	if err != nil {
 		return err
 	}
-	r.self = r.Ref()
+	r.self, r.data = r.Ref(), data
 	err = r.loadRecord(ctx, svc, rules.MaxPlayers)
 	if err != nil {
 		return err
@@ -157,8 +162,17 @@ func (r *roomCore) continueRoom(ctx context.Context, svc *service, fault error) 
 	r.holds, r.offers, r.saves.replies = map[int64]hold{}, map[troupe.Ref]entry{}, map[fact]*pendingReply{}
 	r.noteSize()
 	if !r.record.Data.exists() {
+		if name := svc.placeOf(r.self); name != "" {
+			return r.openPlace(ctx, name)
+		}
 		return nil
 	}
+	if r.record.Data.Discarded {
+		r.dropRules()
+	}
+	r.noteEndless()
+	r.notePlaceTicks()
+	r.openReserve()
 	r.loadFailures()
 	r.takeOver()
 	r.record.Data.MaxPlayers = cmp.Or(r.rules.MaxPlayers, r.record.Data.MaxPlayers)
@@ -179,6 +193,9 @@ func (r *roomCore) loadRecord(ctx context.Context, svc *service, maxPlayers int)
 	r.Attach(handlerGuard{r})
 	r.Attach(freezeWatch{r.freezing})
 	err := r.loadOwn(ctx, svc, &r.record)
+	if err == nil {
+		err = r.loadPlace(ctx, svc)
+	}
 	r.listable = svc.cfg.PublicRooms && max(maxPlayers, r.record.Data.MaxPlayers) > 0
 	if err != nil || !r.listable {
 		return err
@@ -188,7 +205,7 @@ func (r *roomCore) loadRecord(ctx context.Context, svc *service, maxPlayers int)
 	return err
 }
 
-// ownDocument is the record or the listing.
+// ownDocument is the record, the listing or the storedPlace.
 type ownDocument interface {
 	Load(ctx context.Context, owner orm.Owner) error
 	LoadKey(ctx context.Context, owner orm.Owner, key string) error
@@ -210,7 +227,7 @@ func (r *roomCore) loadOwn(ctx context.Context, svc *service, doc ownDocument) e
 func (r *roomCore) load(ctx context.Context, rules plainRules) (err error) {
 	r.rules, err = rules.withDefaults()
 	if err != nil {
-		r.rules, _ = plainRules{}.withDefaults() // the defaults are valid
+		r.rules, _ = plainRules{Endless: rules.Endless && !rules.hasMaxDuration}.withDefaults() // the defaults are valid
 		return err
 	}
 	err = recovered(func() error { return r.doc.Load(ctx, r) }) // it runs the game's upgrades
@@ -287,11 +304,20 @@ func (r *roomCore) StatusAt(seat Seat) Status {
 
 // End ends the game. Commands, ticks and the timeout stop. After this turn, each player gets its
 // result and is free. The room is deleted after Rules.Keep. A room also ends when all its players are Gone; see SetKeepEmpty.
+// In a place, End only logs an error; see DeleteRoom.
 //
 //troupe:ignore
 func (r *Room[S, T, R]) End() { r.core().End() }
 
 func (r *roomCore) End() {
+	if r.record.Data.Place {
+		_ = r.service.reportConfig(r.Logger(), errEndOfPlace) // the place continues
+		return
+	}
+	r.end()
+}
+
+func (r *roomCore) end() {
 	d := &r.record.Data
 	if !d.exists() || d.ended() {
 		return
@@ -310,7 +336,7 @@ func (r *roomCore) RemovePlayer(seat Seat) { r.setStatus(seat, Gone) }
 
 // SetTimeout calls Rules.Timeout after d, for example to limit the time of a move. It replaces the
 // previous timeout, and 0 cancels it. A negative d is due at once. Unlike a timer, the timeout is stored with the state, and an
-// outage extends it. Without Rules.Timeout, the timeout ends the room.
+// outage extends it. Without Rules.Timeout, the timeout ends a room that is no place.
 //
 //troupe:ignore
 func (r *Room[S, T, R]) SetTimeout(d time.Duration) { r.core().SetTimeout(d) }
@@ -332,20 +358,16 @@ func (r *roomCore) SetTimeout(d time.Duration) {
 // nothing after the room has ended, unless the room is paused.
 //
 // A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+// A place, and an endless room with SetKeepEmpty, only remove their players, and keep their state; see DeleteRoom.
 //
 //troupe:support
 func (r *Room[S, T, R]) AbortRoom(ctx context.Context) error { return r.core().AbortRoom(ctx) }
 
 func (r *roomCore) AbortRoom(ctx context.Context) error {
-	if r.service == nil {
-		return errRoomNotStarted
+	if r.service == nil || !r.record.Data.outlastsPlayers() {
+		return r.DeleteRoom(ctx)
 	}
-	if !r.record.Data.exists() {
-		return ErrNoRoom
-	}
-	if !r.record.Data.ended() || r.record.Data.isPaused() {
-		r.endByAbort()
-	}
+	r.releaseAll()
 	return r.save(ctx)
 }
 
@@ -367,7 +389,7 @@ func (r *roomCore) endByAbort() {
 	if d.isPaused() {
 		r.endPause()
 	}
-	r.End()
+	r.end()
 	r.changed()
 }
 
@@ -376,7 +398,7 @@ func (r *roomCore) endByAbort() {
 func (r *roomCore) hasResultsForAbort() bool {
 	d := &r.record.Data
 	works := !d.isPaused() && !r.unloaded && !r.discarded
-	collectsPrizes := r.rules.Endless && r.rules.hasResult && r.rules.Finish == nil
+	collectsPrizes := (r.rules.Endless || d.Place) && r.rules.hasResult && r.rules.Finish == nil
 	return works && collectsPrizes && !d.Matched
 }
 
@@ -416,7 +438,7 @@ func (r *roomCore) RoomMessage(ctx context.Context, data []byte) (reply []byte, 
 	case opSit:
 		return serve(ctx, data, r.sit)
 	case opSize:
-		return json.Marshal(sizeReply{MaxPlayers: r.rules.MaxPlayers})
+		return json.Marshal(sizeReply{MaxPlayers: r.size()})
 	case opErase:
 		return receive(ctx, data, r.erase)
 	default:

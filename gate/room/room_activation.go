@@ -52,6 +52,9 @@ func (r *roomCore) watchActivation(ctx context.Context) error {
 		r.beginPause("its OnActivate keeps failing", wallClock())
 		r.resumeAt = 0 // as soon as an instance gets a turn
 		return r.announcePause(ctx)
+	case time.Now().After(r.pauseEnd()) && d.lasts():
+		r.releaseAll() // the room gets no message, so it cannot know who has left
+		return r.endInStart(ctx)
 	case time.Now().After(r.pauseEnd()):
 		r.abort("it has exceeded Rules.MaxPause, because its OnActivate keeps failing")
 		return r.endInStart(ctx)
@@ -70,7 +73,7 @@ func (r *roomCore) announcePause(ctx context.Context) error {
 	return r.save(ctx)
 }
 
-// endInStart delivers the results of a room that has ended, and then deletes it.
+// endInStart delivers the results that are fixed, and then deletes a room that has ended.
 func (r *roomCore) endInStart(ctx context.Context) error {
 	d := &r.record.Data
 	r.decide(ctx)

@@ -24,6 +24,7 @@ func (r *roomCore) maintain(ctx context.Context) {
 	r.countSilence()
 	r.expireHolds()
 	r.saves.expire()
+	r.checkSize()
 	if r.record.Data.isPaused() {
 		r.maintainPause(ctx)
 	}
@@ -116,7 +117,7 @@ func (r *roomCore) expireTimeout() {
 	}
 	d.Timeout = 0
 	if r.rules.Timeout == nil {
-		r.End()
+		r.End() // a place logs the missing rule
 		return
 	}
 	r.guard(r.rules.Timeout)
@@ -142,7 +143,10 @@ func (r *roomCore) nextDeadline() (next time.Time) {
 		}
 	}
 	if d.isPaused() {
-		return earlier(earlier(next, r.pauseEnd()), time.Now().Add(restingResumeEvery))
+		if d.awaitsPauseEnd() {
+			next = earlier(next, r.pauseEnd())
+		}
+		return earlier(next, time.Now().Add(restingResumeEvery))
 	}
 	if !d.ended() {
 		next = earlier(next, r.phaseEnd())
@@ -150,7 +154,7 @@ func (r *roomCore) nextDeadline() (next time.Time) {
 	if d.Timeout > 0 {
 		next = earlier(next, r.timeoutEnd())
 	}
-	if !d.ended() && d.isEmpty() {
+	if !d.ended() && !d.Place && d.isEmpty() {
 		next = earlier(next, r.emptyEnd())
 	}
 	for i := range d.Members {

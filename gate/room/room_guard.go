@@ -46,6 +46,7 @@ func (g handlerGuard) AdmitStep(args reflect.Value, others []string) error {
 	if d.isPaused() {
 		return ErrPaused
 	}
+	g.room.sizeGuard.beginTransaction()
 	g.room.owesPayIn = slices.ContainsFunc(others, g.room.service.isPlayer)
 	return nil
 }
@@ -63,6 +64,7 @@ func (g handlerGuard) AdmitAtomic() error {
 	if g.room.unloaded {
 		return ErrPaused
 	}
+	g.room.sizeGuard.beginTransaction()
 	return nil
 }
 

@@ -178,11 +178,16 @@ func (r *roomCore) show(player troupe.Ref, who gate.Viewer, name string) error {
 	return nil
 }
 
-// spectators returns the number of viewers that are not in Members.
+// spectators returns the number of connected viewers that are not in Members.
 func (r *roomCore) spectators() int {
-	count := len(r.viewers)
+	count := 0
+	for _, v := range r.viewers {
+		if v.isConnected() {
+			count++
+		}
+	}
 	for _, m := range r.record.Data.Members {
-		if r.viewers[m.Player] != nil {
+		if r.viewers[m.Player].isConnected() {
 			count--
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -32,7 +33,7 @@ const briefReservation = 500 * time.Millisecond
 // open opens the room once.
 func (r *roomCore) open(ctx context.Context, m openRequest) (openReply, error) {
 	if !r.record.Data.Opened.IsZero() {
-		return openReply{}, r.save(ctx) // the save of the first call may have failed
+		return openReply{Refusal: r.record.Data.refusalOfRepetition(m)}, r.save(ctx) // the save of the first call may have failed
 	}
 	attempt := newPass()
 	err := r.reserveSeats(ctx, m, attempt)
@@ -54,6 +55,7 @@ func (r *roomCore) open(ctx context.Context, m openRequest) (openReply, error) {
 		return r.refuse(ctx, m.Entries, attempt, err)
 	}
 	r.stats().opened.Add(1)
+	r.openReserve()
 	err = errors.Join(err, r.run()) // after a failed save, the write continues
 	if err != nil {
 		return openReply{}, err
@@ -61,6 +63,21 @@ func (r *roomCore) open(ctx context.Context, m openRequest) (openReply, error) {
 	r.written = true
 	r.tellSeated(m.Entries)
 	return openReply{}, nil
+}
+
+// refusalOfRepetition returns the error of Open for a key that has had its opening. It is nil if that opening has given the
+// caller what it has asked for: the players have their seats, or can take them with JoinRoom.
+func (r *record) refusalOfRepetition(m openRequest) *troupe.UserError {
+	lacksSeat := func(e entry) bool { return r.indexOf(e.Player) < 0 }
+	switch {
+	case !m.Remember || !slices.ContainsFunc(m.Entries, lacksSeat):
+		return nil
+	case !r.exists() || r.ended():
+		return ErrNoRoom
+	case r.Access < ByKey:
+		return ErrLocked
+	}
+	return nil
 }
 
 // reserveSeats completes the entries that have no pass yet. It calls their players concurrently.
@@ -110,13 +127,15 @@ func (r *roomCore) begin(ctx context.Context, m openRequest) (err error) {
 	switch limit := r.rules.MaxPlayers; {
 	case r.unloaded:
 		return errors.New("the previous room with this key is being deleted")
+	case !m.place && !m.Matched && r.service.linesOf(r.self.Kind, m.Mode) > 0: // the room would become a line
+		return fmt.Errorf("its mode %q is the name of a place; choose another mode", m.Mode)
 	case limit > 0 && len(m.Entries) > limit:
 		return fmt.Errorf("it has %d players, but Rules.MaxPlayers is %d", len(m.Entries), limit)
 	}
 	now := time.Now()
 	d := record{
 		Due: now.Add(lease), Opened: now, Mode: m.Mode, Matched: m.Matched, Remember: m.Remember, Access: m.Access, Code: m.Code,
-		MaxPlayers: r.rules.MaxPlayers, MaxPause: r.rules.MaxPause,
+		MaxPlayers: r.rules.MaxPlayers, MaxPause: r.rules.MaxPause, Place: m.place,
 	}
 	players := make([]entrant, len(m.Entries))
 	for i, e := range m.Entries {
@@ -127,6 +146,7 @@ func (r *roomCore) begin(ctx context.Context, m openRequest) (err error) {
 		d.Members = append(d.Members, memberOf(e))
 	}
 	r.record.Data = d
+	r.noteEndless()
 	r.noteSize()
 	r.takeOver()
 	r.publish()
@@ -218,6 +238,9 @@ func (r *roomCore) deleteDocuments(ctx context.Context) error {
 	hasListing := r.listing.Exists() || r.listing.Dirty()
 	if err == nil && hasListing {
 		err = r.listing.Delete(ctx)
+	}
+	if err == nil && (r.place.Exists() || r.place.Dirty()) {
+		err = r.place.Delete(ctx)
 	}
 	if err != nil {
 		return err

@@ -39,11 +39,14 @@ func isFaultOfBuild(err error) bool {
 func (r *roomCore) pauseIfBroken(fault error) {
 	d, panics := &r.record.Data, r.service.panics.take(r.self)
 	hasJustResumed := d.isPaused() || panics.last.Sub(d.Resumed) < panicWindow
+	keepsFailing := panics.count >= maxPanics || panics.count > 0 && hasJustResumed
 	switch {
 	case d.Finished || d.Aborted: // the results need no rules any more
 	case fault != nil:
 		r.beginPause("it cannot load: "+fault.Error(), wallClock())
-	case panics.count >= maxPanics, panics.count > 0 && hasJustResumed:
+	case keepsFailing && r.sizeGuard != nil && r.sizeGuard.hasOverflowed:
+		r.beginPause(causeUnsavable, wallClock())
+	case keepsFailing:
 		r.beginPause("its rules keep panicking", wallClock())
 	}
 }
@@ -59,10 +62,14 @@ func (r *roomCore) beginPause(cause string, since time.Time) {
 	}
 	d.Paused = since
 	r.stats().paused.Add(1)
-	r.Logger().Error("room: paused", "cause", cause, "abort_at", r.pauseEnd())
+	if d.lasts() {
+		r.Logger().Error("room: paused", "cause", cause)
+	} else {
+		r.Logger().Error("room: paused", "cause", cause, "abort_at", r.pauseEnd())
+	}
 }
 
-// pauseEnd returns when a paused room is aborted.
+// pauseEnd returns when a paused room is aborted, or when one that lasts begins to pay its leavers.
 func (r *roomCore) pauseEnd() time.Time {
 	d := &r.record.Data
 	return r.service.monitor.outages().end(d.Paused, r.rules.MaxPause-d.PausedFor, nil)
@@ -75,12 +82,17 @@ func (r *roomCore) maintainPause(ctx context.Context) {
 	if blocked {
 		r.service.faulty.keep(r.self, f.Command.Method)
 	}
-	due := r.checks >= r.resumeAt && !blocked
+	d := &r.record.Data
+	due := r.checks >= r.resumeAt && !blocked && !r.hasUsedReserve()
+	isOverdue := d.awaitsPauseEnd() && r.service.monitor.reached(r.pauseEnd)
+	isFull := d.PauseCause == causeUnsavable
 	switch {
+	case d.lasts() && d.awaitsPauseEnd() && (isOverdue || isFull): // before an attempt to resume, which may panic
+		r.releaseLeavers()
 	case due && !r.unloaded:
 		r.resume(ctx)
-	case r.service.monitor.reached(r.pauseEnd):
-		r.abort("it has exceeded Rules.MaxPause, because " + r.record.Data.PauseCause)
+	case isOverdue:
+		r.abort("it has exceeded Rules.MaxPause, because " + d.PauseCause)
 	case due && !r.isOrphan():
 		r.Passivate() // the next instance loads the state again
 	}
@@ -124,15 +136,20 @@ func (r *roomCore) endPause() (gone []Seat) {
 	r.pause(outageOf(d.Paused, now))
 	d.PausedFor = min(r.rules.MaxPause, r.rules.MaxPause-r.pauseEnd().Sub(now))
 	d.Paused, d.PauseCause, d.Resumed = time.Time{}, "", now
-	for i := range d.Members {
-		if d.Members[i].Left {
+	return d.takeLeavers()
+}
+
+// takeLeavers makes the players Gone who have left during the pause, and returns their seats in that order.
+func (r *record) takeLeavers() (gone []Seat) {
+	for i := range r.Members {
+		if r.Members[i].Left {
 			gone = append(gone, Seat(i))
 		}
 	}
-	slices.SortStableFunc(gone, func(a, b Seat) int { return d.Members[a].Since.Compare(d.Members[b].Since) })
+	slices.SortStableFunc(gone, func(a, b Seat) int { return r.Members[a].Since.Compare(r.Members[b].Since) })
 	for _, seat := range gone {
-		d.Members[seat].Left = false
-		d.Members[seat].setStatus(Gone)
+		r.Members[seat].Left = false
+		r.Members[seat].setStatus(Gone)
 	}
 	return gone
 }

@@ -12,9 +12,6 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// maxKeepEmpty keeps the end of the period within the range of time.Duration.
-const maxKeepEmpty = 100 * 365 * 24 * time.Hour
-
 // SetMaxPlayers sets the size of this room, from 1 to Rules.MaxPlayers, for example from its settings in Rules.Open.
 // It removes no player. Another number fails with troupe.ErrBadArguments.
 //
@@ -45,7 +42,7 @@ func (r *roomCore) size() int {
 
 // SetKeepEmpty keeps the room open for d after its last player is Gone, so that players can join again. An outage extends
 // that time. With the default of 0, an empty room ends at once. The rules need MaxPlayers. Rules.Tick and
-// Rules.Timeout keep running in the empty room; without a tick, it leaves memory.
+// Rules.Timeout keep running in the empty room; without a tick, it leaves memory. A place ignores d.
 //
 //troupe:ignore
 func (r *Room[S, T, R]) SetKeepEmpty(d time.Duration) { r.core().SetKeepEmpty(d) }
@@ -56,7 +53,7 @@ func (r *roomCore) SetKeepEmpty(d time.Duration) {
 	case r.rules.MaxPlayers == 0:
 		_ = r.service.reportConfig(r.Logger(), errNoMaxPlayers(r.self.Kind)) // the room ends as before
 	default:
-		r.record.Data.KeepEmpty = min(max(d, 0), maxKeepEmpty)
+		r.record.Data.KeepEmpty = min(max(d, 0), forever)
 		r.changed()
 	}
 }
@@ -78,7 +75,7 @@ func (r *roomCore) emptyEnd() time.Time {
 // endIfEmpty ends a room without players, unless it is kept open, or a player is about to take a seat in it.
 func (r *roomCore) endIfEmpty() {
 	d := &r.record.Data
-	if !d.isEmpty() {
+	if d.Place || !d.isEmpty() {
 		return
 	}
 	if d.KeepEmpty == 0 || len(r.holds) == 0 && r.service.monitor.reached(r.emptyEnd) {

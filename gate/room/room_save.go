@@ -112,6 +112,7 @@ func (s *saves) complete(count int) {
 func (r *roomCore) startSave(ctx context.Context) (private.AwaitSave, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
+	r.sizeGuard.endCheck()
 	await, err := r.service.documents().StartSave(ctx, r)
 	if isRefusedDocument(err) && !r.discarded {
 		return nil, r.discardState(ctx, err)
@@ -119,10 +120,11 @@ func (r *roomCore) startSave(ctx context.Context) (private.AwaitSave, error) {
 	return await, err
 }
 
-// save saves all documents, and holds the turn. A room whose state the database refuses could never end, so it is aborted.
+// save saves all documents, and holds the turn.
 func (r *roomCore) save(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
+	r.sizeGuard.endCheck()
 	err := r.record.Save(ctx)
 	if isRefusedDocument(err) && !r.discarded {
 		return r.discardState(ctx, err)
@@ -130,9 +132,12 @@ func (r *roomCore) save(ctx context.Context) error {
 	return err
 }
 
-// discardState aborts the room, and drops all that may be too large: the game's state, and the values
-// of the results that no player has been sent. The payouts stay.
+// discardState follows a save that the database has refused. A room that lasts returns to its last save. Another room could never end, so
+// it is aborted, and drops all that may be too large: the game's state, and the values of the results that no player has been sent. The payouts stay.
 func (r *roomCore) discardState(ctx context.Context, cause error) error {
+	if r.record.Data.lasts() {
+		r.restartIfUnsavable(cause)
+	}
 	r.discarded = true
 	r.abort(fmt.Sprintf("its state or its results cannot be saved: %v", cause))
 	for m := range r.record.Data.stays {
@@ -145,7 +150,12 @@ func (r *roomCore) discardState(ctx context.Context, cause error) error {
 	if r.isOrphan() {
 		return cause
 	}
+	r.record.Data.Discarded = true
+	r.dropRules()
 	err := r.doc.Delete(ctx)
 	r.publish()
 	return err
 }
+
+// dropRules removes the rules that an ended room still calls, because they would see an empty state.
+func (r *roomCore) dropRules() { r.discarded, r.rules.Spaces, r.rules.Show = true, nil, nil }

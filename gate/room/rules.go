@@ -37,6 +37,7 @@ const (
 type Rules[T, R any] struct {
 	// Open sets up the state of a new room, once. If it returns an error, the room does not open,
 	// and the players are free again. A UserError reaches the caller that has asked for the room.
+	// A place opens within Start, which returns that error.
 	// In a match, a *matchmaking.AbortError ends the searches of the players that it names.
 	Open func(ctx context.Context, o Opening[T]) error
 	// Join sets up a seat: after Open for each of its players, and for each player who joins later. It must overwrite all
@@ -69,12 +70,14 @@ type Rules[T, R any] struct {
 	// Keep is how long clients see the final state, before the room is deleted. Defaults to 1 minute.
 	Keep time.Duration
 	// MaxDuration is the time after which a room that has not ended is aborted. Defaults to
-	// 24 hours with a Tick, and to 90 days without.
+	// 24 hours with a Tick, and to 90 days without. A place ignores it.
 	MaxDuration time.Duration
-	// Endless removes the default of MaxDuration. The room still ends when all its players are Gone; see Room.SetKeepEmpty.
+	// Endless removes the default of MaxDuration. The room is then never aborted for its size or for a long pause. It still
+	// ends when all its players are Gone; see Room.SetKeepEmpty. A place needs neither; see Config.Places.
 	Endless bool
 	// MaxPause is how long a room whose rules or commands keep panicking, or whose state or kind is missing, waits for a
 	// correction before it is aborted. Defaults to MaxDuration, but to at least 30 minutes and at most 24 hours.
+	// A place and an endless room stay paused instead, and from then on pay the players who leave.
 	MaxPause time.Duration
 	// NoCommandPause keeps the room running when a command panics for several players, as a zone of an open world should.
 	// The command fails only for those players, and their clock runs. It has no effect while a player or the Pot has a stake.
@@ -91,11 +94,11 @@ type Rules[T, R any] struct {
 
 // Opening describes a new room.
 type Opening[T any] struct {
-	// Mode is the queue of a match, or the argument of the function that has opened the room.
+	// Mode is the queue of a match, the name of a place, or the argument of the function that has opened the room.
 	Mode string
 	// Matched reports that matchmaking has chosen the players.
 	Matched bool
-	// Players has 1 to 1,024 elements, in the order of the seats.
+	// Players has 1 to 1,024 elements, in the order of the seats. It is empty for a place.
 	Players []Entrant[T]
 
 	settings []byte
@@ -166,7 +169,8 @@ type plainRules struct {
 	Show    func(seat Seat, client Audience)
 
 	Every, Grace, Keep, MaxDuration, MaxPause   time.Duration
-	Endless, NoCommandPause, hasResult          bool
+	Endless, NoCommandPause                     bool
+	hasResult, hasMaxDuration                   bool
 	MaxPlayers, MaxSpectators, MaxSnapshotBytes int
 }
 
@@ -174,7 +178,7 @@ func (r *Rules[T, R]) plain() plainRules {
 	return plainRules{
 		Tick: r.Tick, Spaces: r.Spaces, Timeout: r.Timeout, Status: r.Status, Finish: r.Finish, Show: r.Show,
 		Every: r.Every, Grace: r.Grace, Keep: r.Keep, MaxDuration: r.MaxDuration, MaxPause: r.MaxPause,
-		Endless: r.Endless, NoCommandPause: r.NoCommandPause, hasResult: r.Result != nil,
+		Endless: r.Endless, NoCommandPause: r.NoCommandPause, hasResult: r.Result != nil, hasMaxDuration: r.MaxDuration != 0,
 		MaxPlayers: r.MaxPlayers, MaxSpectators: r.MaxSpectators, MaxSnapshotBytes: r.MaxSnapshotBytes,
 	}
 }
@@ -186,7 +190,7 @@ func (r plainRules) withDefaults() (plainRules, error) {
 		longest = 24 * time.Hour
 	}
 	if r.Endless {
-		longest = 100 * 365 * 24 * time.Hour
+		longest = forever
 	}
 	r.Every, r.Grace, r.Keep = cmp.Or(r.Every, 50*time.Millisecond), cmp.Or(r.Grace, time.Minute), cmp.Or(r.Keep, time.Minute)
 	r.MaxDuration, r.MaxSpectators = cmp.Or(r.MaxDuration, longest), cmp.Or(r.MaxSpectators, 100)

@@ -55,6 +55,8 @@ type outageReport struct {
 // forward is an outage too, and ends no game.
 type watchdog struct {
 	troupe.Actor
+	private.Expendable // its successor records a longer outage
+
 	service *service
 	doc     orm.Doc[summary]
 
@@ -81,22 +83,37 @@ func (w *watchdog) OnActivate(ctx context.Context) (err error) {
 		w.checked, w.interrupted, w.restarted = wallClock(), false, false
 	}
 	w.failures = clusterFailures{}
-	node, svc := w.Node(), w.service
 	scheduler := &due.Scheduler{
 		Name: "rooms", Every: watchEvery, Timeout: callTimeout, AtOnce: 256, Retry: backoff.Backoff{Min: watchEvery, Max: time.Minute},
 		Find: w.find,
-		Wake: func(ctx context.Context, ref troupe.Ref) error {
-			_, err := call[noReply](ctx, node, svc.addressOf(ref), wakeRequest{})
-			return err
-		},
+		Wake: w.service.wake,
 		Queried: func(err error) {
 			_ = w.Do(func(context.Context) { w.recordCheck(err) }) // or else the next instance checks
 		},
 	}
 	scheduler.Within(0)
 	scheduler.Start(&w.Actor)
+	w.Attach(optionalHook{})
+	if w.service.cfg.Places != nil {
+		w.watchPlaces()
+	}
 	return nil
 }
+
+// wake activates a room or a party.
+func (s *service) wake(ctx context.Context, room troupe.Ref) error {
+	_, err := call[noReply](ctx, s.node, s.addressOf(room), wakeRequest{})
+	return err
+}
+
+// optionalHook is a troupe.Attachment that implements expiry.OptionalHook.
+type optionalHook struct{}
+
+func (optionalHook) TurnEnd() {}
+
+func (optionalHook) Deactivate(context.Context) error { return nil }
+
+func (optionalHook) HookIsOptional() {}
 
 // OnDeactivate saves the start of the outage that may follow.
 func (w *watchdog) OnDeactivate(context.Context) error {

@@ -69,6 +69,11 @@ type Documents interface {
 	// MarkAuxiliary lets a loaded document have four times orm.Config.MaxDocBytes. Its changes wait for the longest
 	// flush interval among the actor's documents, up to 10 s. data points to the document's Data. Call it on the actor's turn.
 	MarkAuxiliary(owner Owner, data any)
+	// OpenReserve lets the document whose Data data points to, and the library's loaded documents, have four times
+	// orm.Config.MaxDocBytes. Atomic handlers and steps cannot use that reserve. data may be nil. Call it on the actor's turn.
+	OpenReserve(owner Owner, data any) Reserve
+	// CheckSizes encodes all documents of an actor, and returns the error with which a save would refuse them. Call it on the actor's turn.
+	CheckSizes(owner Owner) error
 	// OnFailedShard reports whether an actor's documents are on a shard of the database that is down. It does not block.
 	// A node learns of a failure from its own requests to the shard, after about 1 s.
 	OnFailedShard(actor troupe.Ref) bool

@@ -15,7 +15,7 @@ const ROWS = 50, STATES = ["running", "resting", "paused", "ended", "aborted"] a
 interface Seat { seat: number; player: string; name: string; status: 0 | 1 | 2; unpaid: boolean; held: boolean; stake: number }
 interface Sums { won: string; paid: string }
 interface Account extends Sums { kind: string; mode: string }
-interface Room { ref: string; mode: string; label: string; state: (typeof STATES)[number]; node?: string; players: number; opened: string; cause?: string; seats: Seat[]; house: Sums }
+interface Room { ref: string; mode: string; label: string; state: (typeof STATES)[number]; node?: string; players: number; opened: string; cause?: string; seats: Seat[]; house: Sums; lasting?: boolean }
 interface Page { rooms: Room[]; next: string; omitted?: string }
 type Query = Record<"text" | "state" | "order" | "after", string>;
 
@@ -72,7 +72,19 @@ function mayChange(room: Room, place: Place): boolean {
   return !isOver && Boolean(place.about.support || place.about.may?.includes("change"));
 }
 
-function Row({ room, load, place, abort }: { room: Room; load: string; place: Place; abort: () => void }): JSX.Element {
+/** The support role cannot delete. For other rooms, an abort does the same. */
+const mayDelete = (room: Room, place: Place): boolean => Boolean(room.lasting && place.about.may?.includes("change"));
+
+/** The actions on a room, with their handlers. */
+const HANDLERS = { abort: "AbortRoom", delete: "DeleteRoom" } as const;
+type Action = keyof typeof HANDLERS;
+
+function noteOf(action: Action, room: Room): string {
+  if (action === "delete") return t("deleteNote");
+  return t(room.lasting ? "abortLastingNote" : "abortNote");
+}
+
+function Row({ room, load, place, act }: { room: Room; load: string; place: Place; act: (action: Action) => void }): JSX.Element {
   const listed = room.seats.toSorted((a, b) => Number(hasLeft(a)) - Number(hasLeft(b))).slice(0, LISTED_PLAYERS);
   return (
     <tr>
@@ -84,7 +96,10 @@ function Row({ room, load, place, abort }: { room: Room; load: string; place: Pl
       </ul></td>
       <td class="n load">{load}</td>
       <td>{moment(room.opened)}</td>
-      <td class="n">{mayChange(room, place) && <button class="danger" onClick={abort}>{t("abort")}…</button>}</td>
+      <td class="n">
+        {mayChange(room, place) && <button class="danger" onClick={() => act("abort")}>{t("abort")}…</button>}
+        {mayDelete(room, place) && <> <button class="danger" onClick={() => act("delete")}>{t("delete")}…</button></>}
+      </td>
     </tr>
   );
 }
@@ -141,10 +156,11 @@ function List({ place }: { place: Place }): JSX.Element {
     if (path === place.path) setAsked(Date.now());
     else place.go(path);
   };
-  const abort = ({ ref }: Room): void => ask({
-    title: `${t("abort")} ${ref}`, button: t("abort"), danger: true, children: <p>{t("abortNote")}</p>, command: () => `troupe call ${quoted(ref)} AbortRoom`,
+  const act = (action: Action, room: Room): void => ask({
+    title: `${t(action)} ${room.ref}`, button: t(action), danger: true, children: <p>{noteOf(action, room)}</p>,
+    command: () => `troupe call ${quoted(room.ref)} ${HANDLERS[action]}`,
     run: async (why) => {
-      await post(`${place.base}abort`, { ref, why });
+      await post(`${place.base}${action}`, { ref: room.ref, why });
       setAsked(Date.now());
     },
   });
@@ -155,7 +171,7 @@ function List({ place }: { place: Place }): JSX.Element {
       {!page && !trouble && <p class="empty">{t("loading")}</p>}
       {page && <Panel title={t("rooms")} note={`${t("asOf")} ${clock(asked, true)} ${zone()}`}>
         {page.rooms.length > 0 && <Table head={[t("room"), t("state"), t("players"), `#${t("load")}`, t("opened"), ""]}>
-          {page.rooms.map((room) => <Row key={room.ref} room={room} load={loadText(room, loads)} place={place} abort={() => abort(room)} />)}
+          {page.rooms.map((room) => <Row key={room.ref} room={room} load={loadText(room, loads)} place={place} act={(action) => act(action, room)} />)}
         </Table>}
         {page.rooms.length > 0 && <p class="empty">{t("loadNote")}</p>}
         {page.rooms.length === 0 && !page.next && <None unless={page.omitted}>{t("noRooms")}</None>}

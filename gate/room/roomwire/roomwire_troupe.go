@@ -664,6 +664,44 @@ type roomRoomMessageReply struct {
 	Reply []byte `troupe:"1"`
 }
 
+// NewRoomDeleteRoom describes the handler Room.DeleteRoom.
+//
+//go:noinline
+func NewRoomDeleteRoom(number int32) troupe.AnyMethod {
+	return &troupe.Method[wire.Empty, wire.Empty]{
+		MethodInfo: troupe.MethodInfo{
+			Name:   "DeleteRoom",
+			Number: number,
+			Access: troupe.AccessServer,
+		},
+		Invoke: func(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
+			err = self.(interface {
+				DeleteRoom(ctx context.Context) error
+			}).DeleteRoom(ctx)
+			return err
+		},
+		AppendArgs:  wire.AppendEmpty,
+		ParseArgs:   wire.ParseEmpty,
+		AppendReply: wire.AppendEmpty,
+		ParseReply:  wire.ParseEmpty,
+	}
+}
+
+// CallRoomDeleteRoom calls the handler and waits for its reply. m must use NewRoomDeleteRoom.
+//
+//go:noinline
+func CallRoomDeleteRoom(ctx context.Context, h troupe.Handle, m *troupe.InheritedMethod) error {
+	_, err := troupe.Invoke(ctx, h, m.Method().(*troupe.Method[wire.Empty, wire.Empty]), wire.Empty{})
+	return err
+}
+
+// SendRoomDeleteRoom sends a one-way message to the handler. m must use NewRoomDeleteRoom.
+//
+//go:noinline
+func SendRoomDeleteRoom(h troupe.Handle, m *troupe.InheritedMethod) error {
+	return troupe.Post(h, m.Method().(*troupe.Method[wire.Empty, wire.Empty]), wire.Empty{})
+}
+
 func playerRoomCallAppendArgs(b []byte, m *playerRoomCallArgs) []byte {
 	if m.Kind != "" {
 		b = wire.PutString(b, 0xa, m.Kind)

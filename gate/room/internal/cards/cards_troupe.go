@@ -62,6 +62,7 @@ func (r CasinoRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay
 // nothing after the room has ended, unless the room is paused.
 //
 // A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+// A place, and an endless room with SetKeepEmpty, only remove their players, and keep their state; see DeleteRoom.
 func (r CasinoRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &casinoAbortRoom)
 }
@@ -81,6 +82,19 @@ func (r CasinoRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error)
 // SendRoomMessage sends a one-way message to Casino.RoomMessage without waiting.
 func (r CasinoRef) SendRoomMessage(data []byte) error {
 	return roomwire.SendRoomRoomMessage(r.Handle, &casinoRoomMessage, data)
+}
+
+// DeleteRoom calls the handler Casino.DeleteRoom and waits for its reply.
+//
+// DeleteRoom aborts the room, and deletes its state after Rules.Keep. That is the only way to end a place, which
+// opens again with a new state at its next message. Operators need the permission "change"; the support role lacks it.
+func (r CasinoRef) DeleteRoom(ctx context.Context) error {
+	return roomwire.CallRoomDeleteRoom(ctx, r.Handle, &casinoDeleteRoom)
+}
+
+// SendDeleteRoom sends a one-way message to Casino.DeleteRoom without waiting.
+func (r CasinoRef) SendDeleteRoom() error {
+	return roomwire.SendRoomDeleteRoom(r.Handle, &casinoDeleteRoom)
 }
 
 // Run calls the handler Casino.Run and waits for its reply.
@@ -191,6 +205,37 @@ func (r CasinoRef) WithdrawCheer() int {
 	return troupe.WithdrawDurable(r.Handle, &casinoCheer, wire.Empty{})
 }
 
+// Resize calls the handler Casino.Resize and waits for its reply.
+//
+// Resize adds bytes to the state, or removes them. It receives calls and durable messages.
+func (r CasinoRef) Resize(ctx context.Context, bytes int) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &casinoResize, casinoResizeArgs{Bytes: bytes})
+	return err
+}
+
+// SendResize sends a one-way message to Casino.Resize without waiting.
+func (r CasinoRef) SendResize(bytes int) error {
+	return troupe.Post(r.Handle, &casinoResize, casinoResizeArgs{Bytes: bytes})
+}
+
+// DurableResize sends a durable message to Casino.Resize. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
+func (r CasinoRef) DurableResize(bytes int) error {
+	return troupe.PostDurable(r.Handle, &casinoResize, time.Time{}, casinoResizeArgs{Bytes: bytes})
+}
+
+// DurableResize is like CasinoRef.DurableResize, but sends at the scheduled time.
+func (r CasinoLater) DurableResize(bytes int) error {
+	return troupe.PostDurable(r.handle, &casinoResize, r.at, casinoResizeArgs{Bytes: bytes})
+}
+
+// WithdrawResize cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
+func (r CasinoRef) WithdrawResize(bytes int) int {
+	return troupe.WithdrawDurable(r.Handle, &casinoResize, casinoResizeArgs{Bytes: bytes})
+}
+
 // CasinoLater schedules durable messages for a future time.
 type CasinoLater struct {
 	handle troupe.Handle
@@ -209,19 +254,21 @@ type casinoHandlers interface {
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	DeleteRoom(ctx context.Context) error
 	Run(ctx context.Context) error
 	Bet(ctx context.Context, seat room2.Seat, amount int64) error
 	Move(ctx context.Context, seat room2.Seat, n int64) (room2.Seat, error)
 	AddChips(ctx context.Context, seat room2.Seat, gold int64) error
 	AddCount(ctx context.Context, gold int64, seat room2.Seat) error
 	Cheer(ctx context.Context) error
+	Resize(ctx context.Context, bytes int) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ casinoHandlers = (*Casino)(nil)
 
 // casinoMethods lists the handlers in order of their numbers.
-var casinoMethods = []troupe.AnyMethod{&casinoRoomCommand, &casinoAbortRoom, &casinoRoomMessage, &casinoRun, &casinoBet, &casinoAddChips, &casinoAddCount, &casinoCheer, &casinoMove}
+var casinoMethods = []troupe.AnyMethod{&casinoRoomCommand, &casinoAbortRoom, &casinoRoomMessage, &casinoRun, &casinoBet, &casinoAddChips, &casinoAddCount, &casinoCheer, &casinoMove, &casinoDeleteRoom, &casinoResize}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Casino) TroupeMethods() []troupe.AnyMethod { return casinoMethods }
@@ -233,6 +280,8 @@ var casinoRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32
 var casinoAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbortRoom}
 
 var casinoRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
+
+var casinoDeleteRoom = troupe.InheritedMethod{Number: 10, New: roomwire.NewRoomDeleteRoom}
 
 var casinoRun = troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{
@@ -374,6 +423,30 @@ var casinoCheer = troupe.Method[wire.Empty, wire.Empty]{
 
 func casinoInvokeCheer(ctx context.Context, self any, _ *wire.Empty, _ *wire.Empty) (err error) {
 	err = self.(casinoHandlers).Cheer(ctx)
+	return err
+}
+
+type casinoResizeArgs struct {
+	Bytes int `troupe:"1"`
+}
+
+var casinoResize = troupe.Method[casinoResizeArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Resize",
+		Number:   11,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"bytes"},
+		Durable:  true,
+	},
+	Invoke:      casinoInvokeResize,
+	AppendArgs:  casinoResizeAppendArgs,
+	ParseArgs:   casinoResizeParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func casinoInvokeResize(ctx context.Context, self any, args *casinoResizeArgs, _ *wire.Empty) (err error) {
+	err = self.(casinoHandlers).Resize(ctx, args.Bytes)
 	return err
 }
 
@@ -1245,6 +1318,7 @@ func (r QuizRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay b
 // nothing after the room has ended, unless the room is paused.
 //
 // A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+// A place, and an endless room with SetKeepEmpty, only remove their players, and keep their state; see DeleteRoom.
 func (r QuizRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &quizAbortRoom)
 }
@@ -1264,6 +1338,19 @@ func (r QuizRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
 // SendRoomMessage sends a one-way message to Quiz.RoomMessage without waiting.
 func (r QuizRef) SendRoomMessage(data []byte) error {
 	return roomwire.SendRoomRoomMessage(r.Handle, &quizRoomMessage, data)
+}
+
+// DeleteRoom calls the handler Quiz.DeleteRoom and waits for its reply.
+//
+// DeleteRoom aborts the room, and deletes its state after Rules.Keep. That is the only way to end a place, which
+// opens again with a new state at its next message. Operators need the permission "change"; the support role lacks it.
+func (r QuizRef) DeleteRoom(ctx context.Context) error {
+	return roomwire.CallRoomDeleteRoom(ctx, r.Handle, &quizDeleteRoom)
+}
+
+// SendDeleteRoom sends a one-way message to Quiz.DeleteRoom without waiting.
+func (r QuizRef) SendDeleteRoom() error {
+	return roomwire.SendRoomDeleteRoom(r.Handle, &quizDeleteRoom)
 }
 
 // SetReady calls the handler Quiz.SetReady and waits for its reply.
@@ -1305,6 +1392,7 @@ type quizHandlers interface {
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	DeleteRoom(ctx context.Context) error
 	SetReady(ctx context.Context, seat room2.Seat, ready bool) error
 	Begin(ctx context.Context, seat room2.Seat) error
 	Kick(ctx context.Context, seat room2.Seat, other room2.Seat, joins int32) error
@@ -1314,7 +1402,7 @@ type quizHandlers interface {
 var _ quizHandlers = (*Quiz)(nil)
 
 // quizMethods lists the handlers in order of their numbers.
-var quizMethods = []troupe.AnyMethod{&quizRoomCommand, &quizAbortRoom, &quizRoomMessage, &quizSetReady, &quizBegin, &quizKick}
+var quizMethods = []troupe.AnyMethod{&quizRoomCommand, &quizAbortRoom, &quizRoomMessage, &quizSetReady, &quizBegin, &quizKick, &quizDeleteRoom}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Quiz) TroupeMethods() []troupe.AnyMethod { return quizMethods }
@@ -1326,6 +1414,8 @@ var quizRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32) 
 var quizAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbortRoom}
 
 var quizRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
+
+var quizDeleteRoom = troupe.InheritedMethod{Number: 7, New: roomwire.NewRoomDeleteRoom}
 
 type quizSetReadyArgs struct {
 	Seat  room2.Seat `troupe:"1"`
@@ -1538,6 +1628,7 @@ func (r RaceRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay b
 // nothing after the room has ended, unless the room is paused.
 //
 // A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+// A place, and an endless room with SetKeepEmpty, only remove their players, and keep their state; see DeleteRoom.
 func (r RaceRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &raceAbortRoom)
 }
@@ -1557,6 +1648,19 @@ func (r RaceRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
 // SendRoomMessage sends a one-way message to Race.RoomMessage without waiting.
 func (r RaceRef) SendRoomMessage(data []byte) error {
 	return roomwire.SendRoomRoomMessage(r.Handle, &raceRoomMessage, data)
+}
+
+// DeleteRoom calls the handler Race.DeleteRoom and waits for its reply.
+//
+// DeleteRoom aborts the room, and deletes its state after Rules.Keep. That is the only way to end a place, which
+// opens again with a new state at its next message. Operators need the permission "change"; the support role lacks it.
+func (r RaceRef) DeleteRoom(ctx context.Context) error {
+	return roomwire.CallRoomDeleteRoom(ctx, r.Handle, &raceDeleteRoom)
+}
+
+// SendDeleteRoom sends a one-way message to Race.DeleteRoom without waiting.
+func (r RaceRef) SendDeleteRoom() error {
+	return roomwire.SendRoomDeleteRoom(r.Handle, &raceDeleteRoom)
 }
 
 // Drive calls the handler Race.Drive and waits for its reply.
@@ -1630,6 +1734,7 @@ type raceHandlers interface {
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	DeleteRoom(ctx context.Context) error
 	Drive(ctx context.Context, seat room2.Seat, speed float32) error
 	Bump(ctx context.Context, a0 room2.Seat, other room2.Seat) error
 	Quit(ctx context.Context, a0 room2.Seat) error
@@ -1641,7 +1746,7 @@ type raceHandlers interface {
 var _ raceHandlers = (*Race)(nil)
 
 // raceMethods lists the handlers in order of their numbers.
-var raceMethods = []troupe.AnyMethod{&raceRoomCommand, &raceAbortRoom, &raceRoomMessage, &raceDrive, &raceBump, &raceQuit, &raceFail, &raceLoad}
+var raceMethods = []troupe.AnyMethod{&raceRoomCommand, &raceAbortRoom, &raceRoomMessage, &raceDrive, &raceBump, &raceQuit, &raceFail, &raceLoad, &raceDeleteRoom}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Race) TroupeMethods() []troupe.AnyMethod { return raceMethods }
@@ -1653,6 +1758,8 @@ var raceRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32) 
 var raceAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbortRoom}
 
 var raceRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
+
+var raceDeleteRoom = troupe.InheritedMethod{Number: 9, New: roomwire.NewRoomDeleteRoom}
 
 type raceDriveArgs struct {
 	Seat  room2.Seat `troupe:"1"`
@@ -1965,6 +2072,7 @@ func (r RingRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay b
 // nothing after the room has ended, unless the room is paused.
 //
 // A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+// A place, and an endless room with SetKeepEmpty, only remove their players, and keep their state; see DeleteRoom.
 func (r RingRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &ringAbortRoom)
 }
@@ -1984,6 +2092,19 @@ func (r RingRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
 // SendRoomMessage sends a one-way message to Ring.RoomMessage without waiting.
 func (r RingRef) SendRoomMessage(data []byte) error {
 	return roomwire.SendRoomRoomMessage(r.Handle, &ringRoomMessage, data)
+}
+
+// DeleteRoom calls the handler Ring.DeleteRoom and waits for its reply.
+//
+// DeleteRoom aborts the room, and deletes its state after Rules.Keep. That is the only way to end a place, which
+// opens again with a new state at its next message. Operators need the permission "change"; the support role lacks it.
+func (r RingRef) DeleteRoom(ctx context.Context) error {
+	return roomwire.CallRoomDeleteRoom(ctx, r.Handle, &ringDeleteRoom)
+}
+
+// SendDeleteRoom sends a one-way message to Ring.DeleteRoom without waiting.
+func (r RingRef) SendDeleteRoom() error {
+	return roomwire.SendRoomDeleteRoom(r.Handle, &ringDeleteRoom)
 }
 
 // Punch calls the handler Ring.Punch and waits for its reply.
@@ -2074,6 +2195,7 @@ type ringHandlers interface {
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	DeleteRoom(ctx context.Context) error
 	Punch(ctx context.Context, a0 room2.Seat, n int32) error
 	Kick(ctx context.Context, a0 room2.Seat, n int32) error
 	Throw(ctx context.Context, a0 room2.Seat, n int32) error
@@ -2084,7 +2206,7 @@ type ringHandlers interface {
 var _ ringHandlers = (*Ring)(nil)
 
 // ringMethods lists the handlers in order of their numbers.
-var ringMethods = []troupe.AnyMethod{&ringRoomCommand, &ringAbortRoom, &ringRoomMessage, &ringPunch, &ringKick, &ringThrow, &ringCheer}
+var ringMethods = []troupe.AnyMethod{&ringRoomCommand, &ringAbortRoom, &ringRoomMessage, &ringPunch, &ringKick, &ringThrow, &ringCheer, &ringDeleteRoom}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Ring) TroupeMethods() []troupe.AnyMethod { return ringMethods }
@@ -2096,6 +2218,8 @@ var ringRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32) 
 var ringAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbortRoom}
 
 var ringRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
+
+var ringDeleteRoom = troupe.InheritedMethod{Number: 8, New: roomwire.NewRoomDeleteRoom}
 
 type ringPunchArgs struct {
 	A0 room2.Seat `troupe:"1"`
@@ -2334,6 +2458,7 @@ func (r TableRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // nothing after the room has ended, unless the room is paused.
 //
 // A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+// A place, and an endless room with SetKeepEmpty, only remove their players, and keep their state; see DeleteRoom.
 func (r TableRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &tableAbortRoom)
 }
@@ -2355,6 +2480,19 @@ func (r TableRef) SendRoomMessage(data []byte) error {
 	return roomwire.SendRoomRoomMessage(r.Handle, &tableRoomMessage, data)
 }
 
+// DeleteRoom calls the handler Table.DeleteRoom and waits for its reply.
+//
+// DeleteRoom aborts the room, and deletes its state after Rules.Keep. That is the only way to end a place, which
+// opens again with a new state at its next message. Operators need the permission "change"; the support role lacks it.
+func (r TableRef) DeleteRoom(ctx context.Context) error {
+	return roomwire.CallRoomDeleteRoom(ctx, r.Handle, &tableDeleteRoom)
+}
+
+// SendDeleteRoom sends a one-way message to Table.DeleteRoom without waiting.
+func (r TableRef) SendDeleteRoom() error {
+	return roomwire.SendRoomDeleteRoom(r.Handle, &tableDeleteRoom)
+}
+
 // Lay calls the handler Table.Lay and waits for its reply.
 //
 // Lay lays a card, and returns the number of cards that the player has left.
@@ -2374,6 +2512,7 @@ type tableHandlers interface {
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	DeleteRoom(ctx context.Context) error
 	Lay(ctx context.Context, seat room2.Seat, card int32) (int32, error)
 }
 
@@ -2381,7 +2520,7 @@ type tableHandlers interface {
 var _ tableHandlers = (*Table)(nil)
 
 // tableMethods lists the handlers in order of their numbers.
-var tableMethods = []troupe.AnyMethod{&tableRoomCommand, &tableAbortRoom, &tableRoomMessage, &tableLay}
+var tableMethods = []troupe.AnyMethod{&tableRoomCommand, &tableAbortRoom, &tableRoomMessage, &tableLay, &tableDeleteRoom}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Table) TroupeMethods() []troupe.AnyMethod { return tableMethods }
@@ -2393,6 +2532,8 @@ var tableRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32)
 var tableAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbortRoom}
 
 var tableRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
+
+var tableDeleteRoom = troupe.InheritedMethod{Number: 5, New: roomwire.NewRoomDeleteRoom}
 
 type tableLayArgs struct {
 	Seat room2.Seat `troupe:"1"`
@@ -2644,6 +2785,37 @@ func casinoAddCountParseArgs(b []byte, m *casinoAddCountArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("casinoAddCountArgs 1:Gold 2:Seat", tag, i)
+		}
+	}
+	return nil
+}
+
+func casinoResizeAppendArgs(b []byte, m *casinoResizeArgs) []byte {
+	if m.Bytes != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Bytes))
+	}
+	return b
+}
+
+func casinoResizeParseArgs(b []byte, m *casinoResizeArgs) error {
+	*m = casinoResizeArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Bytes
+			m.Bytes = int(v)
+			if uint64(m.Bytes) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("casinoResizeArgs 1:Bytes", tag, i)
 		}
 	}
 	return nil

@@ -73,6 +73,7 @@ func startAudited(ctx context.Context, r *room.Room[State, Ticket, Prize], rules
 		rules.Tick = a.tick
 	}
 	rules.Grace, rules.Keep, rules.MaxPause = 20*time.Second, 10*time.Second, MaxPause
+	rules.MaxDuration = 24 * time.Hour // MaxPause then aborts an endless table too
 	if build.Zones && rules.Endless {
 		rules.MaxPlayers, rules.NoCommandPause = 1024, true
 	}
