@@ -108,7 +108,8 @@ func (r *roomCore) openPlace(ctx context.Context, name string) error {
 	return r.run()
 }
 
-// A restartWatch is a troupe.Attachment that activates a ticking place again after the panic of a handler or a timer.
+// A restartWatch is a troupe.Attachment that activates a ticking place again after a move to another node, or a panic.
+// Without players, no message would do that.
 type restartWatch struct{ room *roomCore }
 
 func (restartWatch) TurnEnd() {}
@@ -117,7 +118,16 @@ func (restartWatch) Deactivate(context.Context) error { return nil }
 
 // InstanceFailed implements instance.FailureObserver.
 func (w restartWatch) InstanceFailed(failure instance.Failure) {
-	if r := w.room; failure == instance.Panic && r.place.Data.Ticks {
-		send(r.Node(), r.self, wakeRequest{})
+	if failure == instance.Panic {
+		w.wake()
+	}
+}
+
+// InstanceMoves implements instance.MoveObserver.
+func (w restartWatch) InstanceMoves() { w.wake() }
+
+func (w restartWatch) wake() {
+	if r := w.room; r.place.Data.Ticks {
+		send(r.Node().WhileDraining(), r.self, wakeRequest{})
 	}
 }

@@ -217,6 +217,8 @@ func TestEmptyPlacesTickSoonAfterACrash(t *testing.T) {
 			w.Restart(node)
 			time.Sleep(5 * time.Second)
 		}
+		w.Stop(0)
+		ticks.requireTicks(t, 2*time.Second)
 		w.RestartAll()
 		ticks.requireTicks(t, 5*time.Second)
 		_, isActive := w.Node(0).Inspect().Where(troupe.Name("casino", "low"))

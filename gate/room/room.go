@@ -67,8 +67,6 @@ type roomCore struct {
 	large  *largeRoom // nil unless the room is large
 	// sizeGuard is nil unless the room lasts.
 	sizeGuard *sizeGuard
-	// place is loaded only in a place.
-	place orm.Doc[storedPlace]
 	// trackers has Now of each live.Tracker of the room.
 	trackers []func()
 	// delivering has the players whose results are in transit, by pass. The Ref is zero while the result is being saved.
@@ -85,6 +83,8 @@ type roomCore struct {
 	plannedCode string // with which that directory sends players to open this room
 	reported    *storedListing
 	refusedAt   time.Time // when Rules.Join has refused the last party; zero if it has accepted that party
+
+	place orm.Doc[storedPlace] // loaded only in a place
 
 	view       live.View
 	viewers    map[troupe.Ref]*viewer

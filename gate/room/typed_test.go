@@ -20,7 +20,7 @@ func TestDocumentsOfARoomKeepTheirNames(t *testing.T) {
 		assert.False(t, f.Indirect(), f.Name)
 		names = append(names, f.Name)
 	}
-	assert.Equal(t, []string{"Doc", "record", "listing"}, names)
+	assert.Equal(t, []string{"Doc", "record", "listing", "place"}, names)
 }
 
 func TestPlainRulesCopyEachRule(t *testing.T) {

@@ -39,8 +39,8 @@ var otherGames = map[string][]string{
 	},
 	"a tug of war": {"rooms/first-room", "rooms/testing"},
 	"a table game": {
-		"gameplay/matchmaking", "rooms/changing", "rooms/joining", "rooms/leavers", "rooms/parties", "rooms/results",
-		"rooms/spectators", "rooms/stakes", "rooms/turns",
+		"gameplay/matchmaking", "rooms/changing", "rooms/joining", "rooms/leavers", "rooms/parties", "rooms/places",
+		"rooms/results", "rooms/spectators", "rooms/stakes", "rooms/turns",
 	},
 	"a quiz":       {"rooms/lobby"},
 	"an arena":     {"rooms/events", "rooms/prediction", "rooms/real-time"},
