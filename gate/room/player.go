@@ -34,6 +34,11 @@ type Options[T, R any] struct {
 	// like a handler with //troupe:atomic. After an error or a panic, its changes are rolled back, the
 	// seat is free, and the room repeats the result for a week. Its calls to other actors must be idempotent.
 	Result func(ctx context.Context, result Result[R]) error
+	// Location returns where the player belongs in a lasting world, or the zero Destination for nowhere. A connected player
+	// travels there whenever it has no seat, journey or search, and is no spectator: after a login, and after the result of
+	// each stay, also after Leave. refusal is nil at first. If the player cannot enter, Location is called again within 5 s,
+	// with the cause, and can name another room. Location must change nothing.
+	Location func(refusal error) Destination
 	// View has further options for the synchronization of Doc, such as live.On.
 	View []live.Option
 }
@@ -42,6 +47,7 @@ type Options[T, R any] struct {
 type plainOptions struct {
 	Name      func() string
 	Enter     func(ctx context.Context, e Entry) error
+	Location  func(refusal error) Destination
 	hasResult bool
 }
 
@@ -73,6 +79,9 @@ type Result[R any] struct {
 	ID string
 	// Interim reports that Value is that of Room.Settle. The result of the stay follows, so Payout and Paid are 0.
 	Interim bool
+	// Late reports that the player has entered another room since this stay, for example after it has left a paused
+	// room. Add the gains and the payout, but ignore what the later ticket has replaced, such as a hero's position.
+	Late bool
 }
 
 // Player is embedded in the game's player, in place of troupe.Actor. D is the player's document
@@ -80,7 +89,7 @@ type Result[R any] struct {
 // tickets and results, which must suit encoding/json.
 //
 // Clients can call Leave and the methods of parties. The game decides whether it offers Search,
-// PlayPrivately, Spectate and the methods that join a room, and calls them from its own client methods.
+// PlayPrivately, Spectate, Travel and the methods that join a room, and calls them from its own client methods.
 //
 // A game that declares its own Session or Erase must call the method of Player from it.
 //
@@ -122,8 +131,11 @@ type playerCore struct {
 	attempt      int64 // of the opening that has last reserved the seat, or 0
 	interrupted  bool  // the server has ended the session
 	entering     bool  // Options.Enter is running
+	enterFailed  bool  // in its last call
 	partyVersion int64 // of State.Party.Members
 	notice       seatNotice
+	resultFrom   troupe.Ref // the room whose Options.Result is running, or zero
+	travelState  travelState
 
 	leavesInTransit int
 	askedForResults time.Time  // zero after a login
@@ -144,7 +156,7 @@ func (p *Player[D, T, R]) Start(ctx context.Context, opts Options[T, R]) (err er
 	p.typed.queues, _ = troupe.Service[*matchmaking.Config[T]](&p.Actor)
 	core := p.core()
 	core.Actor, core.doc, core.client, core.view, core.game = &p.Actor, &p.Doc, &p.Client, &p.View, &p.typed
-	core.opts = plainOptions{Name: opts.Name, Enter: opts.Enter, hasResult: opts.Result != nil}
+	core.opts = plainOptions{Name: opts.Name, Enter: opts.Enter, Location: opts.Location, hasResult: opts.Result != nil}
 	return core.start(ctx, opts.View, &p.Doc.Data)
 }
 
@@ -165,6 +177,9 @@ func (p *playerCore) start(ctx context.Context, viewOptions []live.Option, data 
 	p.notice.pass = p.state.Stored.Pass
 	p.state.sumOwed()
 	p.Attach(freezeWatch{p.freezing})
+	if p.opts.Location != nil || p.state.Stored.Journey != nil {
+		p.watchJourneys()
+	}
 	if p.game.hasQueues() {
 		err = p.game.seeker().Start(p, matchmaking.Options{State: &p.state.Stored.Search, Save: p.saveSearch, Present: p.acceptsOffers, Changed: p.searchChanged})
 		if err != nil {
@@ -191,6 +206,9 @@ func (p *playerCore) Session(_ context.Context, e gate.SessionEvent) error {
 		return err
 	}
 	p.notice.renew(e)
+	if e.Change == gate.Opened {
+		p.travelState.isErased, p.travelState.refusal = false, nil
+	}
 	online := p.client.Online()
 	if online != wasOnline || online && e.Change.Renews() {
 		p.viewer, p.interrupted, p.askedForResults = gate.Viewer{}, e.Interrupted(), time.Time{}
@@ -249,7 +267,7 @@ func (p *playerCore) name() string {
 
 // Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
 // Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
-// If a match has just been found, Leave fails with matchmaking.ErrMatched.
+// While the client is connected, Leave also cancels a journey. If a match has just been found, Leave fails with matchmaking.ErrMatched.
 //
 //troupe:client
 //troupe:support
@@ -262,6 +280,7 @@ func (p *playerCore) Leave(ctx context.Context) error {
 	if p.state.Searching {
 		return p.cancelSearch(ctx)
 	}
+	p.cancelJourney()
 	if p.state.Stored.Pass != 0 {
 		err := p.leaveSeat(ctx)
 		if err != nil {
@@ -293,6 +312,7 @@ func (p *playerCore) Erase(ctx context.Context) error {
 			return err
 		}
 	}
+	p.travelState.isErased = true
 	err := errors.Join(p.eraseFromRooms(ctx), p.leaveParty(ctx))
 	if err != nil {
 		return err

@@ -47,8 +47,8 @@ func (p *playerCore) JoinAny(ctx context.Context, kind, mode string) error {
 	return p.joinPublic(ctx, kind, mode, false)
 }
 
-// SkipLastRoom makes the next JoinOrOpen or JoinAny choose another room than the player's present or last one.
-// To change tables, call it with Leave, and join again in the same handler.
+// SkipLastRoom makes the next JoinOrOpen, JoinAny or Travel by mode choose another room than the player's present or last one.
+// To change tables, call it before Travel, or with Leave and a join in the same handler.
 //
 //troupe:ignore
 func (p *Player[D, T, R]) SkipLastRoom() { p.core().SkipLastRoom() }
@@ -181,7 +181,7 @@ func (p *playerCore) joinPublic(ctx context.Context, kind, mode string, mayOpen 
 	if err != nil {
 		return err
 	}
-	directory, err := p.service.directoryOf(kind, mode)
+	_, err = p.service.directoryOf(kind, mode)
 	if err != nil {
 		return p.service.reportConfig(p.Logger(), err)
 	}
@@ -195,8 +195,19 @@ func (p *playerCore) joinPublic(ctx context.Context, kind, mode string, mayOpen 
 		wanted.Tried = []string{skipped.Name}
 	}
 	countRefusal := sync.OnceFunc(p.refusedPublicJoins.count)
+	return p.tryPublicRooms(ctx, mode, wanted, func(room troupe.Ref, setup roomSetup) (tryNext bool, err error) {
+		return p.join(ctx, room, holdRequest{roomSetup: setup, Players: players}, countRefusal)
+	})
+}
+
+// tryPublicRooms calls join for the rooms that the directory picks, while join asks for the next.
+func (p *playerCore) tryPublicRooms(ctx context.Context, mode string, wanted roomRequest, join func(troupe.Ref, roomSetup) (tryNext bool, err error)) error {
+	directory, err := p.service.directoryOf(wanted.Kind, mode)
+	if err != nil {
+		return err
+	}
 	for try := 1; try <= joinTries; try++ {
-		wanted.OnlyNew = mayOpen && try == joinTries
+		wanted.OnlyNew = wanted.MayOpen && try == joinTries
 		wanted.PrefersNewest = try == joinTries-1
 		picked, err := call[pickReply](ctx, p, directory, pickRequest{From: p.Ref(), Wanted: wanted})
 		if err != nil {
@@ -205,8 +216,7 @@ func (p *playerCore) joinPublic(ctx context.Context, kind, mode string, mayOpen 
 		if picked.Refusal != nil {
 			return picked.Refusal
 		}
-		setup := roomSetup{Mode: mode, Access: Public, Code: picked.Code}
-		tryNext, err := p.join(ctx, picked.From, holdRequest{roomSetup: setup, Players: players}, countRefusal)
+		tryNext, err := join(picked.From, roomSetup{Mode: mode, Access: Public, Code: picked.Code})
 		if !tryNext || wanted.OnlyNew {
 			return err
 		}
@@ -223,33 +233,47 @@ var errHoldLost = errors.New("room: the held place was lost, try again")
 
 // join is joinOnce, but repeats a join that a move of the room has interrupted.
 func (p *playerCore) join(ctx context.Context, room troupe.Ref, request holdRequest, countRefusal func()) (tryNext bool, err error) {
-	tryNext, err = p.joinOnce(ctx, room, request, countRefusal)
+	return repeatIfHoldLost(func() (bool, error) { return p.joinOnce(ctx, room, request, countRefusal) })
+}
+
+func repeatIfHoldLost(join func() (tryNext bool, err error)) (tryNext bool, err error) {
+	tryNext, err = join()
 	if errors.Is(err, errHoldLost) {
-		return p.joinOnce(ctx, room, request, countRefusal)
+		return join()
 	}
 	return tryNext, err
 }
 
-// joinOnce gets holds, lets each player save its pass with its stake, and takes the seats. tryNext
-// reports that the players are free, and that another room may accept them.
+// joinOnce gets holds, and takes their seats. tryNext reports that the players are free, and that another room may accept them.
 func (p *playerCore) joinOnce(ctx context.Context, room troupe.Ref, request holdRequest, countRefusal func()) (tryNext bool, err error) {
-	request.From = p.Ref()
-	limited, cancel := context.WithTimeout(ctx, callTimeout)
-	defer cancel()
-	held, err := call[holdReply](limited, p, room, request)
+	held, err := p.holdPlaces(ctx, room, request)
 	if err != nil {
 		return true, err
 	}
-	if held.Refusal != nil {
-		return true, held.Refusal
+	return p.takeHeld(ctx, room, request.roomSetup, held, countRefusal)
+}
+
+// holdPlaces returns a refusal as its error.
+func (p *playerCore) holdPlaces(ctx context.Context, room troupe.Ref, request holdRequest) (holdReply, error) {
+	request.From = p.Ref()
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	held, err := call[holdReply](ctx, p, room, request)
+	if err == nil && held.Refusal != nil {
+		return held, held.Refusal
 	}
+	return held, err
+}
+
+// takeHeld lets each player save its pass with its stake, and takes the seats.
+func (p *playerCore) takeHeld(ctx context.Context, room troupe.Ref, setup roomSetup, held holdReply, countRefusal func()) (tryNext bool, err error) {
 	entries, err := p.reserveHeld(ctx, room, held)
 	if err != nil {
 		send(p, room, releaseRequest{Entries: held.Entries})
 		_ = p.refundHeld(ctx, room, held.Entries) // or else the next heartbeat leads to the refund
 		return false, err
 	}
-	reply, err := ask[seatReply](ctx, p, room, sitRequest{passRequest: p.passRequest(held.Entries[0].Pass), roomSetup: request.roomSetup, Entries: entries})
+	reply, err := ask[seatReply](ctx, p, room, sitRequest{passRequest: p.passRequest(held.Entries[0].Pass), roomSetup: setup, Entries: entries})
 	if err != nil { // the next heartbeat learns the outcome
 		return false, err
 	}

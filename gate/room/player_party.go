@@ -228,7 +228,8 @@ func (p *playerCore) beatParty() {
 
 func (p *playerCore) partyStatus() memberStatus {
 	s := p.state
-	m := memberStatus{From: p.Ref(), Name: p.name(), Present: p.client.Online(), Playing: s.Stored.Pass != 0, Version: p.partyVersion}
+	m := memberStatus{From: p.Ref(), Name: p.name(), Present: p.client.Online(), Version: p.partyVersion}
+	m.Playing = s.Stored.Pass != 0 || s.Stored.Journey != nil
 	if s.Searching {
 		m.Queue = s.Stored.Search.Queue
 	}

@@ -53,10 +53,11 @@ func (p *playerCore) applyDelivery(ctx context.Context, m settleRequest) error {
 		return p.save(ctx)
 	}
 	return troupe.RunAtomic(ctx, p, func(ctx context.Context) error {
+		origin := resultOrigin{room: m.From, id: resultID(m.Pass), isLate: s.hasMovedOn(m.Pass)}
 		s.Past[s.owing(m.Pass)] = stay{Room: m.From}
 		s.forgetSettlements()
 		p.state.sumOwed()
-		return p.callResult(ctx, m.From, resultID(m.Pass), m.Outcome)
+		return p.callResult(ctx, origin, m.Outcome)
 	})
 }
 
@@ -92,7 +93,8 @@ func (p *playerCore) applySettlements(ctx context.Context, m settleRequest) erro
 		o := &outcome{Seat: list.Seat, Mode: list.Mode, Value: list.Values[number-list.First], interim: true}
 		err := troupe.RunAtomic(ctx, p, func(ctx context.Context) error {
 			s.noteSettlement(m.Pass, number)
-			return p.callResult(ctx, m.From, fmt.Sprint(resultID(m.Pass), "-", number), o)
+			origin := resultOrigin{room: m.From, id: fmt.Sprint(resultID(m.Pass), "-", number), isLate: s.hasMovedOn(m.Pass)}
+			return p.callResult(ctx, origin, o)
 		})
 		if err != nil {
 			return err
@@ -103,8 +105,15 @@ func (p *playerCore) applySettlements(ctx context.Context, m settleRequest) erro
 
 func resultID(pass int64) string { return strconv.FormatInt(pass, 36) }
 
-func (p *playerCore) callResult(ctx context.Context, room troupe.Ref, id string, o *outcome) error {
-	result, value := p.game.newResult(room, id, o)
+// resultOrigin has the fields of a Result that the player adds to the room's outcome.
+type resultOrigin struct {
+	room   troupe.Ref
+	id     string
+	isLate bool
+}
+
+func (p *playerCore) callResult(ctx context.Context, origin resultOrigin, o *outcome) error {
+	result, value := p.game.newResult(origin, o)
 	if !o.Aborted {
 		err := userjson.Unmarshal([]byte(o.Value), value)
 		if err != nil {
@@ -118,7 +127,9 @@ func (p *playerCore) callResult(ctx context.Context, room troupe.Ref, id string,
 	if !p.opts.hasResult {
 		return nil
 	}
-	p.doc.Because("result of " + room.String())
+	p.doc.Because("result of " + origin.room.String())
+	p.resultFrom = origin.room
+	defer func() { p.resultFrom = troupe.Ref{} }()
 	return recovered(func() error { return p.game.applyResult(ctx, result) })
 }
 

@@ -53,12 +53,12 @@ func (p *playerCore) Spectate(ctx context.Context, room troupe.Ref) error {
 	p.setRoom(room)
 	p.viewer = viewer
 	p.state.Kind, p.state.Room, p.state.Seat = room.Kind, room.Name, Spectator
-	p.state.Paused = reply.Paused
+	p.state.Paused, p.state.Stored.Spectates = reply.Paused, p.opts.Location != nil
 	p.scheduleBeat()
 	return nil
 }
 
-// requireFree returns ErrNotFree if the player has a seat or a search. It also asks the room about
+// requireFree returns ErrNotFree if the player has a seat, a search or a journey. It also asks the room about
 // the seat, which an offline player would otherwise not do.
 func (p *playerCore) requireFree() error {
 	if p.state == nil {
@@ -78,6 +78,7 @@ func (p *playerCore) setRoom(room troupe.Ref) {
 		send(p, p.service.addressOf(s.Stored.Room), hideRequest{From: p.Ref()}) // or else the viewer expires
 	}
 	s.Stored.Room, s.Kind, s.Room, s.Seat, s.Paused = room, "", "", 0, false
+	s.Stored.Spectates = false
 	p.viewer = gate.Viewer{}
 }
 
@@ -106,8 +107,9 @@ func (p *playerCore) reserve(ctx context.Context, e Entry, pass int64) (entry, e
 	s := &p.state.Stored
 	repeated := s.Pass != 0 && s.Room == e.Room
 	offered := s.Pass == 0 && s.Search.Offer == e.Room.Name
+	isForJourney := s.Pass == 0 && s.Journey != nil && s.Journey.Arriving == pass
 	switch {
-	case repeated, e.Matched && offered:
+	case repeated, e.Matched && offered, isForJourney:
 	case e.Matched:
 		return entry{}, ErrNotFree
 	default:
@@ -182,6 +184,7 @@ func (p *playerCore) takeSeat(seat Seat, code string) {
 	}
 	s.Kind, s.Room, s.Seat, s.Code = s.Stored.Room.Kind, s.Stored.Room.Name, seat, code
 	s.Playing, s.Searching, s.Expired = true, false, false
+	p.noteArrival()
 	p.beat()
 }
 
@@ -246,7 +249,7 @@ func (p *playerCore) dropSeat(ctx context.Context) error {
 		if refund == nil {
 			return nil
 		}
-		err := p.callResult(ctx, room, resultID(pass), refund)
+		err := p.callResult(ctx, resultOrigin{room: room, id: resultID(pass)}, refund)
 		if err != nil {
 			p.Logger().Error("room: result keeps failing, retrying", "room", room, "error", err)
 		}
@@ -263,7 +266,7 @@ func (p *playerCore) callEnter(ctx context.Context, e Entry) error {
 	p.doc.Because("seat in " + e.Room.String())
 	p.entering = true
 	err := recovered(func() error { return p.opts.Enter(ctx, e) })
-	p.entering = false
+	p.entering, p.enterFailed = false, err != nil
 	if errors.Is(err, troupe.ErrPanic) {
 		p.Logger().Error("room: Enter panicked", "room", e.Room, "error", err)
 	}

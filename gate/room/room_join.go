@@ -81,10 +81,13 @@ func (r *record) owesTooMuch(player troupe.Ref) bool {
 	return count >= maxOwedToOne
 }
 
+// mayOpen reports whether a join opens its room if necessary. A join by key names a mode only for Destination.Open.
+func (m roomSetup) mayOpen() bool { return m.Code != "" || m.Access == ByKey && m.Mode != "" }
+
 // joinRefusal returns why players without holds cannot join now, or nil.
 func (r *roomCore) joinRefusal(m roomSetup, players []troupe.Ref) *troupe.UserError {
 	d := &r.record.Data
-	opens := m.Code != "" && d.Opened.IsZero()
+	opens := m.mayOpen() && d.Opened.IsZero()
 	running := d.exists() && !d.ended()
 	switch {
 	case !opens && !running:
@@ -108,7 +111,7 @@ func (r *roomCore) joinRefusal(m roomSetup, players []troupe.Ref) *troupe.UserEr
 // hold keeps a place for each member of a party that has none here, and draws their passes.
 func (r *roomCore) hold(_ context.Context, m holdRequest) (holdReply, error) {
 	d := &r.record.Data
-	if m.Code != "" && r.rules.MaxPlayers == 0 {
+	if m.mayOpen() && r.rules.MaxPlayers == 0 {
 		return holdReply{}, errNoMaxPlayers(r.self.Kind)
 	}
 	if m.Access == Public {

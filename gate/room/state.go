@@ -82,6 +82,10 @@ type stored struct {
 	Stake int64 `orm:"omitzero"`
 	// Settled has the stays with settlements, until their results are applied.
 	Settled []settledStay `orm:"omitzero"`
+	// Journey is nil unless the player is traveling.
+	Journey *journey `orm:"omitzero"`
+	// Spectates reports that a player with Options.Location has asked to watch Room.
+	Spectates bool `orm:"omitzero"`
 }
 
 // A stay is a seat that the player has held.
@@ -109,8 +113,10 @@ func (s *State) refund() *outcome {
 	return &outcome{Seat: s.Seat, Mode: s.Stored.Mode, Aborted: true, Payout: s.Stored.Stake, Paid: s.Stored.Stake}
 }
 
-// isFree reports whether the player has neither a seat nor a search.
-func (s *State) isFree() bool { return s.Stored.Pass == 0 && !s.Stored.Search.Waiting() }
+// isFree reports whether the player has no seat, search or journey.
+func (s *State) isFree() bool {
+	return s.Stored.Pass == 0 && !s.Stored.Search.Waiting() && s.Stored.Journey == nil
+}
 
 // isReserved reports whether the player has reserved a seat, and does not know yet whether the room has opened.
 func (s *State) isReserved() bool { return s.Stored.Pass != 0 && !s.Playing }

@@ -95,7 +95,7 @@ type gamePlayer interface {
 	// ticket returns the result of Options.Ticket, or the zero ticket.
 	ticket(mode string) any
 	// newResult returns a *Result with a zero Value, and a pointer to that Value.
-	newResult(room troupe.Ref, id string, o *outcome) (result, value any)
+	newResult(origin resultOrigin, o *outcome) (result, value any)
 	// applyResult passes a result of newResult to Options.Result, which must be set.
 	applyResult(ctx context.Context, result any) error
 
@@ -126,8 +126,11 @@ func (t *typedPlayer[T, R]) typedTicket(mode string) (ticket T) {
 	return t.onTicket(mode)
 }
 
-func (*typedPlayer[T, R]) newResult(room troupe.Ref, id string, o *outcome) (result, value any) {
-	typed := &Result[R]{Room: room, Mode: o.Mode, Seat: o.Seat, Gone: o.Gone, Aborted: o.Aborted, Payout: o.Payout, Paid: o.Paid, ID: id, Interim: o.interim}
+func (*typedPlayer[T, R]) newResult(origin resultOrigin, o *outcome) (result, value any) {
+	typed := &Result[R]{
+		Room: origin.room, ID: origin.id, Late: origin.isLate,
+		Mode: o.Mode, Seat: o.Seat, Gone: o.Gone, Aborted: o.Aborted, Payout: o.Payout, Paid: o.Paid, Interim: o.interim,
+	}
 	return typed, &typed.Value
 }
 
