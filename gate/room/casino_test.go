@@ -33,6 +33,8 @@ type release struct {
 	enter func(p *cards.Player) error // by default, it pays buyIn
 	move  func(c *cards.Casino, seat room.Seat, n int64) error
 	state []orm.TypeOption
+	// options changes the options of a player.
+	options func(p *cards.Player, opts *playerOptions)
 	// startingGold is that of a new player.
 	startingGold int64
 	// executable is empty for a release that only a restart with another configuration brings.
@@ -74,11 +76,14 @@ func (w *casino) assembly(node int) server.Config {
 	build.Rules, build.PanicsAfterStart = w.release.rules, w.release.cannotActivate
 	build.StartingGold = w.release.startingGold
 	build.Move, build.PanicsBeforeStart = w.release.move, w.release.cannotStart
-	lacksResult, executable := w.release.lacksResult, w.release.executable
+	lacksResult, executable, options := w.release.lacksResult, w.release.executable, w.release.options
 	build.Options = func(p *cards.Player, opts *playerOptions) {
 		opts.Enter = func(context.Context, room.Entry) error { return enter(p) }
 		if lacksResult {
 			opts.Result = nil
+		}
+		if options != nil {
+			options(p, opts)
 		}
 	}
 	casinos := troupe.Virtual[cards.Casino]("casino")

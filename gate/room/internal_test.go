@@ -184,7 +184,7 @@ func TestResultWithEmbeddedTimeStaysWhole(t *testing.T) {
 	}
 	var p Player[struct{}, struct{}, finish]
 	require.ErrorIs(t, p.Start(t.Context(), Options[struct{}, finish]{Result: apply}), errNoPart)
-	require.NoError(t, p.core().callResult(t.Context(), troupe.Ref{}, "1", r.core().outcomeOf(0)))
+	require.NoError(t, p.core().callResult(t.Context(), resultOrigin{}, r.core().outcomeOf(0)))
 	assert.Equal(t, want, got)
 }
 

@@ -36,6 +36,14 @@ type CasinoData struct {
 	Count   int64     `live:"all"`
 	Ballast []byte
 	Outbox  orm.Outbox
+	Heroes  []*Hero `orm:"omitzero"` // by seat, in a casino that stands for a zone
+}
+
+// Hero is what a zone knows about a seat.
+type Hero struct {
+	Name  string
+	Level int32
+	Stats [16]int64
 }
 
 // Casino is an endless room whose rules come from the Build.
