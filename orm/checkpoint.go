@@ -4,12 +4,16 @@ package orm
 
 import (
 	"slices"
+	"unsafe"
 
 	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/shadow"
 )
 
-var _ private.Documents = privateDB{}
+var (
+	_ private.Documents = privateDB{}
+	_ private.Rollbacks = privateDB{}
+)
 
 // A checkpoint is a before-image outside a transaction, so its owner can still save.
 type checkpoint struct {
@@ -32,9 +36,27 @@ func (p privateDB) Checkpoint(owner private.Owner) (rollBack func() bool) {
 	if u == nil {
 		return func() bool { return false }
 	}
+	return newCheckpoint(u, (*shadow.Plan).Capture).rollBack
+}
+
+// WithCheckpoint implements private.Rollbacks.
+func (p privateDB) WithCheckpoint(owner private.Owner, run func(rollBack func() bool)) {
+	u := p.db.loadedUnit(owner)
+	if u == nil {
+		run(func() bool { return false })
+		return
+	}
+	c := newCheckpoint(u, (*shadow.Plan).Borrow)
+	run(c.rollBack)
+	for _, was := range c.docs {
+		was.doc.typ.plan.Return(was.image)
+	}
+}
+
+func newCheckpoint(u *unit, capture func(*shadow.Plan, unsafe.Pointer) *shadow.Image) *checkpoint {
 	c := &checkpoint{unit: u, docs: make([]documentCopy, len(u.docs))}
 	for i, b := range u.docs {
-		c.docs[i] = documentCopy{doc: b, image: b.typ.plan.Capture(b.live), token: b.token, remove: b.remove}
+		c.docs[i] = documentCopy{doc: b, image: capture(b.typ.plan, b.live), token: b.token, remove: b.remove}
 	}
 	if u.mail != nil {
 		c.outbox = u.mail.box
@@ -42,7 +64,7 @@ func (p privateDB) Checkpoint(owner private.Owner) (rollBack func() bool) {
 	if u.history != nil {
 		c.notes = u.history.turnNotes
 	}
-	return c.rollBack
+	return c
 }
 
 func (c *checkpoint) rollBack() bool {

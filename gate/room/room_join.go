@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 )
 
 const (
@@ -181,9 +182,18 @@ func (r *roomCore) sit(ctx context.Context, m sitRequest) (seatReply, error) {
 }
 
 // admitAll seats a party in a running room, or returns why the rules refuse it.
-func (r *roomCore) admitAll(ctx context.Context, entries []entry) (*troupe.UserError, error) {
+func (r *roomCore) admitAll(ctx context.Context, entries []entry) (refusal *troupe.UserError, err error) {
+	r.withCheckpoint(func(rollBack func() bool) { refusal, err = r.admitOrRollBack(ctx, entries, rollBack) })
+	return refusal, err
+}
+
+// withCheckpoint is for the copies of each arrival and departure, which must not allocate by the size of the room.
+func (r *roomCore) withCheckpoint(run func(rollBack func() bool)) {
+	private.Of(r.service.db).(private.Rollbacks).WithCheckpoint(r, run)
+}
+
+func (r *roomCore) admitOrRollBack(ctx context.Context, entries []entry, rollBack func() bool) (*troupe.UserError, error) {
 	r.refusedAt = time.Time{}
-	rollBack := r.service.documents().Checkpoint(r)
 	for _, e := range entries {
 		err := r.admit(e)
 		if err == nil {

@@ -100,7 +100,11 @@ func (r *roomCore) decide(ctx context.Context) {
 		r.fixResults()
 		return
 	}
-	rollBack, completed := r.service.documents().Checkpoint(r), false
+	r.withCheckpoint(func(rollBack func() bool) { r.fixResultsOrRollBack(ctx, rollBack) })
+}
+
+func (r *roomCore) fixResultsOrRollBack(ctx context.Context, rollBack func() bool) {
+	completed := false
 	defer func() {
 		if completed {
 			return

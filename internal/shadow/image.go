@@ -20,6 +20,8 @@ type Image struct {
 	extensions []extensionsImage
 	// visited has the memory behind fields that are not stored, which may form cycles.
 	visited map[visit]bool
+	// memory is nil unless the image is a result of Plan.Borrow.
+	memory imageMemory
 	// firstBlocks backs blocks, so that a small document needs no allocation for the list.
 	firstBlocks [4]blockImage
 }
@@ -83,7 +85,7 @@ func (im *Image) block(r *reach, first unsafe.Pointer, n, depth int) bool {
 	if !fresh {
 		return true
 	}
-	im.blocks = append(im.blocks, blockImage{r.typ, n, first, shallowCopy(r, first, n)})
+	im.blocks = append(im.blocks, blockImage{r.typ, n, first, im.memory.copyOf(r, first, n)})
 	return im.references(r, first, n, depth)
 }
 
@@ -151,7 +153,7 @@ func (im *Image) mapping(r *reach, slot unsafe.Pointer, depth int) bool {
 	}
 	live := reflect.NewAt(r.typ, unsafe.Pointer(&header)).Elem()
 	n := live.Len()
-	m := mapImage{live, reflect.MakeSlice(reflect.SliceOf(r.typ.Key()), n, n), reflect.MakeSlice(reflect.SliceOf(r.typ.Elem()), n, n)}
+	m := mapImage{live, im.memory.slice(r.typ.Key(), n), im.memory.slice(r.typ.Elem(), n)}
 	for i, entries := 0, live.MapRange(); entries.Next(); i++ {
 		m.keys.Index(i).SetIterKey(entries)
 		m.values.Index(i).SetIterValue(entries)

@@ -205,3 +205,41 @@ func TestImageLeavesGuardedFieldsAlone(t *testing.T) {
 	image.Restore()
 	require.Equal(t, []int{1, 1}, []int{d.Bag[0], d.Online["bob"]})
 }
+
+// Each image has the memory of the earlier ones, and a second image is in use meanwhile.
+func TestBorrowedImageUndoesRandomChanges(t *testing.T) {
+	plan, err := shadow.Compile(reflect.TypeFor[imageDoc](), func(string) []byte { return nil })
+	require.NoError(t, err)
+	for seed := range uint64(300) {
+		r, d := rand.New(rand.NewPCG(seed, 0)), new(imageDoc)
+		change := func(limit int) (state string) {
+			for range r.IntN(limit) {
+				mutate(r, d)
+			}
+			data, err := json.Marshal(d)
+			require.NoError(t, err)
+			return string(data)
+		}
+		wantOuter, outer := change(400), plan.Borrow(unsafe.Pointer(d))
+		wantInner, inner := change(20), plan.Borrow(unsafe.Pointer(d))
+		change(20)
+		inner.Restore()
+		require.Equal(t, wantInner, change(1), "seed %d", seed)
+		plan.Return(inner)
+		outer.Restore()
+		require.Equal(t, wantOuter, change(1), "seed %d", seed)
+		plan.Return(outer)
+	}
+}
+
+func TestBorrowedImageStaysWithinItsBudget(t *testing.T) {
+	plan, err := shadow.Compile(reflect.TypeFor[imageDoc](), func(string) []byte { return nil })
+	require.NoError(t, err)
+	d := new(imageDoc)
+	for range 1000 {
+		d.Bag = append(d.Bag, &imageItem{Tags: []string{"a"}})
+	}
+	// The race detector makes the pool drop some images, so the bound allows for new ones.
+	allocations := testing.AllocsPerRun(50, func() { plan.Return(plan.Borrow(unsafe.Pointer(d))) })
+	require.Less(t, allocations, 100.0)
+}

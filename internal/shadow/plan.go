@@ -17,6 +17,7 @@ import (
 	"fmt"
 	"reflect"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 	"unsafe"
@@ -64,6 +65,7 @@ type Plan struct {
 	leaves  []leaf         // struct: flattened, for copying
 	steps   []step         // struct: for comparing
 	reach   *reach         // the type given to Compile: for Capture
+	images  sync.Pool      // of *Image: for Borrow
 	// isPartial marks the plan of a Sight for a struct with hidden fields. In a shared shadow, another plan owns these.
 	isPartial bool
 
