@@ -165,7 +165,7 @@ func (r PlayerRef) SendRoomSend(kind string, method int32, args []byte) error {
 //
 // Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
 // Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
-// If a match has just been found, Leave fails with matchmaking.ErrMatched.
+// While the client is connected, Leave also cancels a journey. If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r PlayerRef) Leave(ctx context.Context) error {
 	return roomwire.CallPlayerLeave(ctx, r.Handle, &playerLeave)
 }
@@ -361,6 +361,20 @@ func (r PlayerRef) SendBuyLate(gold int64, delay time.Duration) error {
 	return troupe.Post(r.Handle, &playerBuyLate, playerBuyLateArgs{Gold: gold, Delay: delay})
 }
 
+// ChangeTable calls the handler Player.ChangeTable and waits for its reply.
+//
+// ChangeTable travels to the table of a key, or to another public table if key is empty. With isStored, the journey
+// begins after the reply, as one that a result has started.
+func (r PlayerRef) ChangeTable(ctx context.Context, key string, mayOpen bool, isStored bool) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerChangeTable, playerChangeTableArgs{Key: key, MayOpen: mayOpen, IsStored: isStored})
+	return err
+}
+
+// SendChangeTable sends a one-way message to Player.ChangeTable without waiting.
+func (r PlayerRef) SendChangeTable(key string, mayOpen bool, isStored bool) error {
+	return troupe.Post(r.Handle, &playerChangeTable, playerChangeTableArgs{Key: key, MayOpen: mayOpen, IsStored: isStored})
+}
+
 // Play calls the handler Player.Play and waits for its reply.
 //
 // Play seats the player and its party at a table.
@@ -426,6 +440,7 @@ type playerHandlers interface {
 	Tables(ctx context.Context) ([]room2.Listing, error)
 	WagerLate(ctx context.Context, chips int64, delay time.Duration, bySeatNumber bool) error
 	BuyLate(ctx context.Context, gold int64, delay time.Duration) error
+	ChangeTable(ctx context.Context, key string, mayOpen bool, isStored bool) error
 	Play(ctx context.Context) error
 	BuyChips(ctx context.Context, gold int64) error
 	Spend(ctx context.Context, gold int64) error
@@ -435,7 +450,7 @@ type playerHandlers interface {
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerSession, &playerLeave, &playerErase, &playerRoomMessage, &playerCreateParty, &playerJoinParty, &playerLeaveParty, &playerRemoveFromParty, &playerMatchmaking, &playerAbortRoom, &playerSit, &playerTables, &playerBuyLate, &playerPlay, &playerBuyChips, &playerSpend, &playerWagerLate, &playerFrame, &playerRoomCall, &playerRoomSend}
+var playerMethods = []troupe.AnyMethod{&playerSession, &playerLeave, &playerErase, &playerRoomMessage, &playerCreateParty, &playerJoinParty, &playerLeaveParty, &playerRemoveFromParty, &playerMatchmaking, &playerAbortRoom, &playerSit, &playerTables, &playerBuyLate, &playerPlay, &playerBuyChips, &playerSpend, &playerWagerLate, &playerFrame, &playerChangeTable, &playerRoomCall, &playerRoomSend}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -600,6 +615,31 @@ var playerBuyLate = troupe.Method[playerBuyLateArgs, wire.Empty]{
 
 func playerInvokeBuyLate(ctx context.Context, self any, args *playerBuyLateArgs, _ *wire.Empty) (err error) {
 	err = self.(playerHandlers).BuyLate(ctx, args.Gold, args.Delay)
+	return err
+}
+
+type playerChangeTableArgs struct {
+	Key      string `troupe:"1"`
+	MayOpen  bool   `troupe:"2"`
+	IsStored bool   `troupe:"3"`
+}
+
+var playerChangeTable = troupe.Method[playerChangeTableArgs, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "ChangeTable",
+		Number:   19,
+		Access:   troupe.AccessClient,
+		ArgNames: []string{"key", "mayOpen", "isStored"},
+	},
+	Invoke:      playerInvokeChangeTable,
+	AppendArgs:  playerChangeTableAppendArgs,
+	ParseArgs:   playerChangeTableParseArgs,
+	AppendReply: wire.AppendEmpty,
+	ParseReply:  wire.ParseEmpty,
+}
+
+func playerInvokeChangeTable(ctx context.Context, self any, args *playerChangeTableArgs, _ *wire.Empty) (err error) {
+	err = self.(playerHandlers).ChangeTable(ctx, args.Key, args.MayOpen, args.IsStored)
 	return err
 }
 
@@ -1532,6 +1572,44 @@ func playerBuyLateParseArgs(b []byte, m *playerBuyLateArgs) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerBuyLateArgs 1:Gold 2:Delay", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerChangeTableAppendArgs(b []byte, m *playerChangeTableArgs) []byte {
+	if m.Key != "" {
+		b = wire.PutString(b, 0xa, m.Key)
+	}
+	if m.MayOpen {
+		b = append(b, 0x10, 1)
+	}
+	if m.IsStored {
+		b = append(b, 0x18, 1)
+	}
+	return b
+}
+
+func playerChangeTableParseArgs(b []byte, m *playerChangeTableArgs) error {
+	*m = playerChangeTableArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Key
+			m.Key, i = wire.StringAt(b, i)
+		case 0x10: // MayOpen
+			m.MayOpen = v != 0
+		case 0x18: // IsStored
+			m.IsStored = v != 0
+		default:
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("playerChangeTableArgs 1:Key 2:MayOpen 3:IsStored", tag, i)
 		}
 	}
 	return nil

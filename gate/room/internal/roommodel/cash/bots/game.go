@@ -30,7 +30,7 @@ func NewPlayerClientAt(session *client.Client, route client.Route) PlayerClient 
 //
 // Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
 // Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
-// If a match has just been found, Leave fails with matchmaking.ErrMatched.
+// While the client is connected, Leave also cancels a journey. If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r PlayerClient) Leave(ctx context.Context) error {
 	_, err := client.Invoke(ctx, r.session, r.route, 2, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
@@ -154,6 +154,20 @@ func (r PlayerClient) SendBuyLate(gold int64, delay time.Duration) error {
 	return r.session.SendRoute(r.route, 13, playerBuyLateAppendArgs(nil, &playerBuyLateArgs{Gold: gold, Delay: delay}))
 }
 
+// ChangeTable calls the handler Player.ChangeTable and waits for its reply.
+//
+// ChangeTable travels to the table of a key, or to another public table if key is empty. With isStored, the journey
+// begins after the reply, as one that a result has started.
+func (r PlayerClient) ChangeTable(ctx context.Context, key string, mayOpen bool, isStored bool) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 19, playerChangeTableAppendArgs, wire.ParseEmpty, playerChangeTableArgs{Key: key, MayOpen: mayOpen, IsStored: isStored})
+	return err
+}
+
+// SendChangeTable sends a one-way message to Player.ChangeTable without waiting.
+func (r PlayerClient) SendChangeTable(key string, mayOpen bool, isStored bool) error {
+	return r.session.SendRoute(r.route, 19, playerChangeTableAppendArgs(nil, &playerChangeTableArgs{Key: key, MayOpen: mayOpen, IsStored: isStored}))
+}
+
 // Play calls the handler Player.Play and waits for its reply.
 //
 // Play seats the player and its party at a table.
@@ -210,6 +224,12 @@ type playerWagerLateArgs struct {
 type playerBuyLateArgs struct {
 	Gold  int64         `troupe:"1"`
 	Delay time.Duration `troupe:"2"`
+}
+
+type playerChangeTableArgs struct {
+	Key      string `troupe:"1"`
+	MayOpen  bool   `troupe:"2"`
+	IsStored bool   `troupe:"3"`
 }
 
 type playerBuyChipsArgs struct {
@@ -513,6 +533,19 @@ func playerBuyLateAppendArgs(b []byte, m *playerBuyLateArgs) []byte {
 	}
 	if m.Delay != 0 {
 		b = wire.AppendDuration(append(b, 0x12), m.Delay)
+	}
+	return b
+}
+
+func playerChangeTableAppendArgs(b []byte, m *playerChangeTableArgs) []byte {
+	if m.Key != "" {
+		b = wire.PutString(b, 0xa, m.Key)
+	}
+	if m.MayOpen {
+		b = append(b, 0x10, 1)
+	}
+	if m.IsStored {
+		b = append(b, 0x18, 1)
 	}
 	return b
 }
