@@ -51,7 +51,7 @@ var (
 //
 // Travel does nothing if the player already has a seat in a room that suits to; see SkipLastRoom. A paused
 // room cannot compute a result, so the player leaves without it, and gets it later with Result.Late.
-// During a search, Travel fails with ErrNotFree.
+// During a search, Travel fails with ErrNotFree. After an error without a code, repeat the call.
 //
 //troupe:ignore
 func (p *Player[D, T, R]) Travel(ctx context.Context, to Destination) error {
