@@ -115,6 +115,19 @@ func (s *stored) hasMovedOn(pass int64) bool {
 	return s.owing(pass) < len(s.Past)-1
 }
 
+// dropOutdatedJourney follows the load. A release without journeys keeps the stored one, although it can complete
+// the arrival, or give the player another seat.
+func (s *State) dropOutdatedJourney() {
+	stored := &s.Stored
+	if stored.Journey == nil || stored.Pass == 0 {
+		return
+	}
+	isElsewhere := stored.Room != stored.Journey.Origin && !stored.isLeaving() && !stored.isArriving()
+	if isElsewhere || s.Playing && stored.isArriving() {
+		stored.Journey = nil
+	}
+}
+
 // hasReached reports whether the player has a seat that suits a journey.
 func (s *State) hasReached(j *journey) bool {
 	to, at := j.To, s.Stored.Room

@@ -176,6 +176,7 @@ func (p *playerCore) start(ctx context.Context, viewOptions []live.Option, data 
 	}
 	p.notice.pass = p.state.Stored.Pass
 	p.state.sumOwed()
+	p.state.dropOutdatedJourney()
 	p.Attach(freezeWatch{p.freezing})
 	if p.opts.Location != nil || p.state.Stored.Journey != nil {
 		p.watchJourneys()

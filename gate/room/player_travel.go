@@ -114,10 +114,10 @@ func (p *playerCore) limitOf(to Destination) *attemptLimit {
 func (p *playerCore) planJourney(to Destination) journey {
 	s, next := &p.state.Stored, journey{To: to}
 	switch {
+	case s.Pass != 0 && !s.isLeaving():
+		next.Origin = s.Room
 	case s.Journey != nil:
 		next.Origin, next.Leaving = s.Journey.Origin, s.Journey.Leaving
-	case s.Pass != 0:
-		next.Origin = s.Room
 	default:
 		next.Origin = p.resultFrom
 	}

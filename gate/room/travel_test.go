@@ -4,6 +4,7 @@ package room_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"sync"
@@ -435,6 +436,23 @@ func TestErasureEndsAJourney(t *testing.T) {
 		w.populate("cave", 5)
 		time.Sleep(time.Minute)
 		assert.Zero(t, w.stored(1))
+	})
+}
+
+func TestJourneyEndsIfAnEarlierReleaseHasSeatedThePlayer(t *testing.T) {
+	inCasino(t, 1, zones{}.release(), func(t *testing.T, w *casino) {
+		ann := w.populate("town", 1)[0]
+		pass := w.stored(1).At.Stored.Pass
+		for _, arriving := range []int64{pass, 0} {
+			kept := fmt.Appendf(nil, `{"To": {"Kind": "casino", "Mode": "high"}, "Arriving": %d}`, arriving)
+			require.NoError(t, w.onPlayer(1, func(ctx context.Context, p *cards.Player) error {
+				return errors.Join(json.Unmarshal(kept, &p.Doc.Data.At.Stored.Journey), p.Doc.Save(ctx))
+			}))
+			w.RestartAll()
+			time.Sleep(20 * time.Second)
+			w.requireIn(ann, "town")
+			assert.Nil(t, w.stored(1).At.Stored.Journey)
+		}
 	})
 }
 
