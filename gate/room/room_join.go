@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 )
 
 const (
@@ -81,10 +82,13 @@ func (r *record) owesTooMuch(player troupe.Ref) bool {
 	return count >= maxOwedToOne
 }
 
+// mayOpen reports whether a join opens its room if necessary. A join by key names a mode only for Destination.Open.
+func (m roomSetup) mayOpen() bool { return m.Code != "" || m.Access == ByKey && m.Mode != "" }
+
 // joinRefusal returns why players without holds cannot join now, or nil.
 func (r *roomCore) joinRefusal(m roomSetup, players []troupe.Ref) *troupe.UserError {
 	d := &r.record.Data
-	opens := m.Code != "" && d.Opened.IsZero()
+	opens := m.mayOpen() && d.Opened.IsZero()
 	running := d.exists() && !d.ended()
 	switch {
 	case !opens && !running:
@@ -108,7 +112,7 @@ func (r *roomCore) joinRefusal(m roomSetup, players []troupe.Ref) *troupe.UserEr
 // hold keeps a place for each member of a party that has none here, and draws their passes.
 func (r *roomCore) hold(_ context.Context, m holdRequest) (holdReply, error) {
 	d := &r.record.Data
-	if m.Code != "" && r.rules.MaxPlayers == 0 {
+	if m.mayOpen() && r.rules.MaxPlayers == 0 {
 		return holdReply{}, errNoMaxPlayers(r.self.Kind)
 	}
 	if m.Access == Public {
@@ -178,9 +182,18 @@ func (r *roomCore) sit(ctx context.Context, m sitRequest) (seatReply, error) {
 }
 
 // admitAll seats a party in a running room, or returns why the rules refuse it.
-func (r *roomCore) admitAll(ctx context.Context, entries []entry) (*troupe.UserError, error) {
+func (r *roomCore) admitAll(ctx context.Context, entries []entry) (refusal *troupe.UserError, err error) {
+	r.withCheckpoint(func(rollBack func() bool) { refusal, err = r.admitOrRollBack(ctx, entries, rollBack) })
+	return refusal, err
+}
+
+// withCheckpoint is for the copies of each arrival and departure, which must not allocate by the size of the room.
+func (r *roomCore) withCheckpoint(run func(rollBack func() bool)) {
+	private.Of(r.service.db).(private.Rollbacks).WithCheckpoint(r, run)
+}
+
+func (r *roomCore) admitOrRollBack(ctx context.Context, entries []entry, rollBack func() bool) (*troupe.UserError, error) {
 	r.refusedAt = time.Time{}
-	rollBack := r.service.documents().Checkpoint(r)
 	for _, e := range entries {
 		err := r.admit(e)
 		if err == nil {
