@@ -151,6 +151,15 @@ func TestPlaceOpensLinesUpToItsLimit(t *testing.T) {
 	})
 }
 
+func TestPlaceOpensForAClient(t *testing.T) {
+	inRealm(t, 1, release{}, func(t *testing.T, w *realm) {
+		require.NoError(t, w.connect(1).Sit(t.Context(), "casino", "low~2"))
+		require.NoError(t, w.connect(2).Look(t.Context(), "casino", "map0"))
+		requireRefused(t, w.connect(3).Sit(t.Context(), "casino", "map10"), room.ErrNoRoom)
+		assert.Len(t, w.store.Tokens("casino"), 2, "an unknown key leaves no row")
+	})
+}
+
 func TestRunningRoomBecomesALine(t *testing.T) {
 	inRealm(t, 1, release{}, func(t *testing.T, w *realm) {
 		w.lacksPlaces.Store(true)

@@ -337,10 +337,13 @@ func (p *playerCore) eraseFromRooms(ctx context.Context) error {
 	return nil
 }
 
-// exists reports whether a room or a party is stored. It reads the database, because an activation would leave rows.
+// exists reports whether a room or a party is stored, or is a place. It reads the database, because an activation would leave rows.
 func (s *service) exists(ctx context.Context, ref troupe.Ref) (bool, error) {
 	if ref.IsZero() {
 		return false, nil
+	}
+	if s.placeOf(ref) != "" { // it opens at its first message
+		return true, nil
 	}
 	var d record
 	_, err := s.db.Read(ctx, ref, &d)

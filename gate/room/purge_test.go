@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/troupe-go/troupe/gate/room"
 	"github.com/troupe-go/troupe/internal/clustertime"
 	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
@@ -65,7 +66,7 @@ func TestClockJumpForgetsNoKey(t *testing.T) {
 		w.openAndAbandon("first")
 		w.jumpClock(25 * time.Hour)
 		time.Sleep(2 * time.Minute)
-		require.NoError(t, w.open("race", "first", "", 1, 2))
+		require.ErrorIs(t, w.open("race", "first", "", 1, 2), room.ErrNoRoom)
 		require.Zero(t, w.rooms(), "the repetition has opened the room again")
 
 		// Without the record of outages, a pause counts as time in service.

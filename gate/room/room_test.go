@@ -159,7 +159,7 @@ func TestPlayerOpensItsOwnRoom(t *testing.T) {
 		time.Sleep(2 * time.Minute)
 		require.Zero(t, w.rooms())
 
-		require.NoError(t, ann.Challenge(ctx, "duel", 2))
+		requireRefused(t, ann.Challenge(ctx, "duel", 2), room.ErrNoRoom)
 		time.Sleep(time.Second)
 		assert.Zero(t, w.rooms(), "a deleted room does not open again")
 		assert.False(t, ann.me().At.Playing)
