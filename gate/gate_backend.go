@@ -43,12 +43,10 @@ type Identity struct {
 }
 
 // version returns the protocol version of one of the session's connections.
-func (i *Identity) version(mobile, patches bool) uint64 {
-	switch {
-	case i.ListEdits && patches:
-		return frame.VersionNewest
+func (i *Identity) version(newest uint64) uint64 {
+	switch mobile := newest >= frame.VersionMobile; {
 	case i.ListEdits && mobile:
-		return frame.VersionBoth
+		return max(newest, frame.VersionBoth)
 	case mobile:
 		return frame.VersionMobile
 	case i.ListEdits:

@@ -3,10 +3,11 @@
 package gate
 
 import (
-	"io"
+	"encoding/binary"
 	"net"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
@@ -20,6 +21,22 @@ func benchGate(b *testing.B) (*Gate, string) {
 	return g, listenTCP(b, g)
 }
 
+// answerProbes discards frames until the connection ends, and acknowledges the replies among them.
+func (c *rawConn) answerProbes() {
+	_ = c.SetReadDeadline(time.Time{})
+	c.r.MinBytes = 32 << 10
+	for {
+		payload, err := c.r.Next()
+		if err != nil {
+			return
+		}
+		if frame.Kind(payload[0]) == frame.KindReply {
+			seq, _ := binary.Uvarint(payload[1:])
+			_, _ = c.Write((&frame.Ack{Seq: seq}).Append(nil)) // the next read reports a failure
+		}
+	}
+}
+
 // BenchmarkFanOut pushes one volatile event of 64 bytes to 100 sessions over
 // loopback TCP; one operation is one event for all of them.
 func BenchmarkFanOut(b *testing.B) {
@@ -28,7 +45,7 @@ func BenchmarkFanOut(b *testing.B) {
 	for i := range 100 {
 		c := dialRaw(b, addr)
 		ids = append(ids, c.login(troupe.ID("player", int64(i))).Session)
-		go func() { _, _ = io.Copy(io.Discard, c.Conn) }()
+		go c.answerProbes()
 	}
 	data := make([]byte, 64)
 	b.ReportAllocs()

@@ -339,6 +339,8 @@ func TestSlowReader(t *testing.T) {
 					}
 					got, seq = got+1, seq+1
 					require.EqualValues(t, seq, p.Seq)
+				case frame.KindReply: // of a probe
+					seq++
 				case frame.KindLost:
 					l, err := frame.ParseLost(body)
 					require.NoError(t, err)

@@ -13,7 +13,7 @@ import (
 func TestOnlyMobileVersionsGetTheTime(t *testing.T) {
 	b := newFakeBackend()
 	addr := listenTCP(t, newTestGate(t, b, nil))
-	for newest, want := range map[uint64]uint64{1: 1, 2: 2, 3: 3, 4: 4, 5: 5, 9: 5} {
+	for newest, want := range map[uint64]uint64{1: 1, 2: 2, 3: 3, 4: 4, 5: 5, 6: 6, 9: 6} {
 		c := dialRaw(t, addr)
 		w := c.hello(frame.Hello{MinVersion: 1, MaxVersion: newest, Token: loginToken(player7), Device: "dev"})
 		require.Equal(t, want, w.Version)

@@ -65,9 +65,11 @@ type link struct {
 	// writeDeadline is the write deadline in force. Owned by the writer.
 	writeDeadline time.Time
 
-	s       *session // set once by session.attach
-	mobile  bool     // the client speaks frame.VersionMobile
-	patches bool     // it speaks frame.VersionNewest
+	s      *session // set once by session.attach
+	mobile bool     // the client speaks frame.VersionMobile
+	newest uint8    // the newest version that both the client and the gate speak
+	// acksProbes is true if the session uses frame.VersionProbes on this connection. session.attach sets it.
+	acksProbes bool
 
 	// delayed is set when a frame arrives in pieces. The session's upkeep clears it.
 	delayed atomic.Bool
@@ -85,7 +87,16 @@ type link struct {
 	closing   bool         // the goodbye is queued or sent
 	final     []byte       // the goodbye
 	why       frame.Reason // of the goodbye; constant once closing is set
-	meter     backlogMeter
+
+	// Also guarded by s.mu; see link_lag.go.
+	welcomed    time.Duration // from the gate's start
+	welcomeTrip time.Duration // from then to the first Ack, or 0
+	burst       point         // the start of the last burst of ordinary pushes, or of the connection
+	burstEnd    time.Duration
+	hasDropped  bool         // the last volatile push since the last upkeep was dropped
+	unmeasured  int32        // bytes of volatile pushes since the last measurement
+	lag         *lagMeter    // nil before the first measurement
+	backlog     backlogMeter // replaces lag for an attached client
 }
 
 // begin starts reading the link, in the poll.Pool if possible. The link counts
@@ -393,7 +404,7 @@ func (l *link) nextBatch(buf []byte) (batch []byte, copies *lane.Conn, last bool
 		l.writing = false
 	}
 	l.written += uint32(len(batch))
-	l.meter.batch = int32(len(batch))
+	l.backlog.batch = int32(len(batch))
 	return batch, l.lane, last
 }
 

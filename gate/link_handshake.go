@@ -85,7 +85,7 @@ func (g *Gate) greet(l *link, begun time.Time) error {
 		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonVersion, Text: fmt.Sprintf("this gate speaks versions %d to %d", frame.Version, frame.VersionNewest)}}
 	}
 	slotOf(l.conn).Heard()
-	l.mobile, l.patches = hello.MaxVersion >= frame.VersionMobile, hello.MaxVersion >= frame.VersionNewest
+	l.mobile, l.newest = hello.MaxVersion >= frame.VersionMobile, uint8(min(hello.MaxVersion, frame.VersionNewest))
 	if ws, ok := l.conn.(*wsConn); ok && l.mobile {
 		ws.SplitMessages()
 	}

@@ -98,14 +98,35 @@ func (s *session) reassureLocked() {
 	}
 }
 
-// sendEmptyRepliesLocked sends n replies to request 0, which clients of all versions ignore and acknowledge.
+// emptyReply is the body of a reply to request 0, which clients of all versions ignore and acknowledge.
+var emptyReply = new(frame.Reply).AppendBody(nil)
+
 func (s *session) sendEmptyRepliesLocked(n int) {
-	body := new(frame.Reply).AppendBody(nil)
 	for range n {
-		s.out.add(frame.KindReply, body, true)
+		s.out.add(frame.KindReply, emptyReply, true)
 	}
 	s.measureLocked()
 	s.wakeLocked()
+}
+
+// probeLength returns the number of empty replies that make the client send an acknowledgment.
+func (l *link) probeLength() int {
+	if l.acksProbes {
+		return 1
+	}
+	return probeFrames
+}
+
+// sendProbeLocked makes the connected client acknowledge at least the sequence number that it returns.
+func (s *session) sendProbeLocked() (first uint64) {
+	first = s.out.next
+	s.sendEmptyRepliesLocked(s.link.probeLength())
+	return first
+}
+
+// hasRoomForProbeLocked reports whether a probe leaves the session within its limits.
+func (s *session) hasRoomForProbeLocked() bool {
+	return s.hasRoomLocked(s.link.probeLength() * entry{body: emptyReply}.cost())
 }
 
 // liveness is what a gate knows about the client of a session.
@@ -132,7 +153,7 @@ func (s *session) probe() liveness {
 		return clientMissing
 	case p.probe == 0:
 		p.probe = 1
-		s.sendEmptyRepliesLocked(probeFrames)
+		s.sendProbeLocked()
 	}
 	return clientProbed
 }

@@ -263,6 +263,9 @@ func (s *session) offer(p Push, body []byte) (err error) {
 	if s.out.lost > 0 {
 		s.addLostLocked()
 	}
+	if s.link != nil {
+		s.link.noteBurstLocked(len(body))
+	}
 	s.out.add(frame.KindPush, body, s.link != nil)
 	s.noteSeatLocked(body)
 	s.measureLocked()

@@ -20,6 +20,9 @@ func (l *link) handle(payload []byte) error {
 	if err != nil {
 		return err
 	}
+	if kind == frame.KindAck {
+		return l.handleAck(body)
+	}
 	if err := l.throttle(); err != nil {
 		return err
 	}
@@ -30,12 +33,6 @@ func (l *link) handle(payload []byte) error {
 			return err
 		}
 		return l.request(r)
-	case frame.KindAck:
-		a, err := frame.ParseAck(body)
-		if err != nil {
-			return err
-		}
-		return l.ack(a.Seq)
 	case frame.KindWantLane:
 		if l.mobile && len(body) == 0 {
 			return l.offerLane()
@@ -51,6 +48,23 @@ func (l *link) handle(payload []byte) error {
 		return errDetached
 	}
 	return frame.ErrMalformed
+}
+
+// handleAck does not count the answer to a probe of the lag against the client's rate.
+func (l *link) handleAck(body []byte) error {
+	a, err := frame.ParseAck(body)
+	if err != nil {
+		return err
+	}
+	l.s.mu.Lock()
+	l.noteAckFrameLocked()
+	isAnswer := l.lag.awaits(a.Seq)
+	err = l.heardLocked(a.Seq)
+	l.s.mu.Unlock()
+	if err != nil || isAnswer {
+		return err
+	}
+	return l.throttle()
 }
 
 func (l *link) ack(seq uint64) error {
@@ -75,6 +89,9 @@ func (l *link) heardLocked(seq uint64) error {
 	isValid := s.ackLocked(seq)
 	if !isValid {
 		return errAckedTooMuch
+	}
+	if l.lag.awaits(seq) {
+		l.lag.confirm(seq, time.Since(l.g.begun))
 	}
 	return nil
 }

@@ -149,19 +149,20 @@ func (s *session) attach(l *link, serial, last uint64) error {
 
 func (s *session) attachLocked(l *link, resumed bool) {
 	s.link, l.s, s.pulse = l, s, pulse{}
+	l.beginLagLocked()
 	s.stats.transport, s.stats.remote = l.conn.Name(), l.conn.RemoteAddr()
 	s.stats.connections++
 	s.changed.Broadcast()
 	s.issued++
 	welcome := frame.Welcome{
-		Version: s.who.version(l.mobile, l.patches), Resumed: resumed, Session: s.id,
+		Version: s.who.version(uint64(l.newest)), Resumed: resumed, Session: s.id,
 		Token:           s.resumeTokenLocked(),
 		LastRequest:     s.lastRequest,
 		HeartbeatMillis: uint64(s.g.cfg.Timeouts.Heartbeat.Milliseconds()),
 		MaxFrameBytes:   uint64(s.g.cfg.Limits.FrameBytes),
 		Gate:            s.g.cfg.Name,
 	}
-	s.out.patches = welcome.Version >= frame.VersionNewest
+	s.out.patches, l.acksProbes = welcome.Version >= frame.VersionPatches, welcome.Version >= frame.VersionProbes
 	first := entry{raw: true, body: welcome.Append(nil)}
 	s.out.queue = append([]entry{first}, s.out.queue...)
 	s.out.queueBytes += first.cost()

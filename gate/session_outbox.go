@@ -29,6 +29,7 @@ type outbox struct {
 	windowBytes int
 	queueBytes  int
 	largest     int
+	enqueued    int64  // about the bytes of all frames that have entered queue
 	lost        uint64 // pushes dropped since the last Lost frame
 	next        uint64 // sequence number of the next sequenced entry; starts at 1
 	acked       uint64 // highest acknowledged
@@ -49,6 +50,9 @@ type entry struct {
 
 // entryOverhead is what an entry costs beside its body.
 const entryOverhead = 64
+
+// frameOverhead is the usual size of a frame without its body.
+const frameOverhead = frame.HeaderBytes + 2
 
 func (e entry) cost() int { return len(e.body) + entryOverhead }
 
@@ -84,6 +88,7 @@ func (o *outbox) add(kind frame.Kind, body []byte, attached bool) {
 func (o *outbox) enqueue(e entry) {
 	o.queue = append(o.queue, e)
 	o.queueBytes += e.cost()
+	o.enqueued += int64(len(e.body) + frameOverhead)
 }
 
 // ack forgets the window up to seq. It reports false for a number that was

@@ -179,9 +179,7 @@ func (s *session) pollProbe(args probeArgs) (reply probeReply, dead *link) {
 	case !s.isConnectedLocked() || s.state != sessionOpen:
 		return probeReply{Client: clientMissing}, nil
 	case args.Seq == 0:
-		first := s.out.next
-		s.sendEmptyRepliesLocked(probeFrames)
-		return probeReply{Client: clientProbed, Seq: first}, nil
+		return probeReply{Client: clientProbed, Seq: s.sendProbeLocked()}, nil
 	case args.Age >= anyFrameAfter && s.isSendingLocked():
 		return probeReply{Client: clientAlive}, nil
 	case args.Age < answerTime:

@@ -234,17 +234,18 @@ type Client struct {
 	recent    []time.Duration // round trips, also from gates that do not send their time
 
 	// Owned by the client's goroutine.
-	ticket    Ticket
-	silent    stream // a connection that timed out; it stays open until the next attempt has a result
-	mirrors   mirrors
-	token     string // resume token
-	heartbeat time.Duration
-	welcomed  chan struct{} // closed at the first welcome
-	attempts  int           // since the last connection that lasted; see lasting
-	contact   uint64        // the gate's time in the last pong; 0 before the first session
-	denied    bool          // the gate has denied the last login token
-	greeted   time.Duration // when this connection's hello was sent
-	since     time.Time     // when this connection was welcomed
+	ticket     Ticket
+	silent     stream // a connection that timed out; it stays open until the next attempt has a result
+	mirrors    mirrors
+	token      string // resume token
+	heartbeat  time.Duration
+	welcomed   chan struct{} // closed at the first welcome
+	attempts   int           // since the last connection that lasted; see lasting
+	contact    uint64        // the gate's time in the last pong; 0 before the first session
+	denied     bool          // the gate has denied the last login token
+	acksProbes bool          // this connection uses frame.VersionProbes
+	greeted    time.Duration // when this connection's hello was sent
+	since      time.Time     // when this connection was welcomed
 }
 
 // A request is kept until its reply arrives or, if it is one-way, until the gate has accepted it.

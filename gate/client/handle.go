@@ -9,7 +9,7 @@ import (
 )
 
 // The client sends a separate acknowledgment after ackEvery sequenced frames or ackBytes bytes, unless a
-// request or ping has carried one.
+// request or ping has carried one. From frame.VersionProbes on, it also acknowledges each probe.
 const (
 	ackEvery = 32
 	ackBytes = 32 << 10
@@ -32,7 +32,7 @@ func (c *Client) handle(payload []byte, from *frame.Reader) error {
 		if err != nil {
 			return err
 		}
-		if fresh, err := c.sequence(p.Seq, len(payload)); !fresh {
+		if fresh, err := c.sequence(p.Seq, len(payload), false); !fresh {
 			return err
 		}
 		if p.Seq == 0 {
@@ -53,7 +53,7 @@ func (c *Client) handle(payload []byte, from *frame.Reader) error {
 		if err != nil {
 			return err
 		}
-		if fresh, err := c.sequence(r.Seq, len(payload)); !fresh {
+		if fresh, err := c.sequence(r.Seq, len(payload), r.Request == 0); !fresh {
 			return err
 		}
 		c.reply(r)
@@ -63,7 +63,7 @@ func (c *Client) handle(payload []byte, from *frame.Reader) error {
 		if err != nil {
 			return err
 		}
-		if fresh, err := c.sequence(l.Seq, len(payload)); !fresh {
+		if fresh, err := c.sequence(l.Seq, len(payload), false); !fresh {
 			return err
 		}
 		c.report(Event{State: Lossy, Lost: l.Count})
@@ -87,7 +87,7 @@ func (c *Client) handle(payload []byte, from *frame.Reader) error {
 
 // sequence checks the sequence number of a frame of size bytes and reports whether
 // it is new.
-func (c *Client) sequence(seq uint64, size int) (fresh bool, err error) {
+func (c *Client) sequence(seq uint64, size int, isProbe bool) (fresh bool, err error) {
 	if seq == 0 {
 		return true, nil
 	}
@@ -101,7 +101,7 @@ func (c *Client) sequence(seq uint64, size int) (fresh bool, err error) {
 	}
 	c.lastSeq = seq
 	c.unacked += size
-	if c.lastSeq-c.acked >= ackEvery || c.unacked >= ackBytes {
+	if isProbe && c.acksProbes || c.lastSeq-c.acked >= ackEvery || c.unacked >= ackBytes {
 		c.ackingLocked()
 		ack := frame.Ack{Seq: c.lastSeq}
 		c.writeLocked(ack.Append(nil))

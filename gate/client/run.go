@@ -302,7 +302,7 @@ func (c *Client) welcome(payload []byte) error {
 		return err
 	}
 	c.token, c.since, c.denied = w.Token, time.Now(), false
-	c.contact = max(c.contact, frame.ContactUnknown)
+	c.contact, c.acksProbes = max(c.contact, frame.ContactUnknown), w.Version >= frame.VersionProbes
 	if ms := time.Duration(w.HeartbeatMillis) * time.Millisecond; ms > 0 {
 		c.heartbeat = ms
 	}

@@ -49,6 +49,7 @@ namespace Troupe
         private Spares? spares; // while transport is being dialed
         private string? broken; // why the connection ends at the next update
         private bool greeted, ready, ended, updating;
+        private bool acksProbes; // on this connection
         private bool asked; // nothing was heard since the last ping
         private bool denied, moved; // the last login token was; sent here by another gate
         private string trouble = ""; // as last reported
@@ -477,7 +478,7 @@ namespace Troupe
 
         private void Welcome(FrameReader frame, long now)
         {
-            frame.Number(); // version
+            acksProbes = frame.Number() >= FrameWriter.ProbesVersion;
             var resumed = frame.Flag();
             frame.Wide(); // session
             token = frame.Text(2048);
@@ -512,21 +513,22 @@ namespace Troupe
             var code = (int)frame.Wide();
             var user = code == 0 ? 0 : frame.Signed();
             var text = code == 0 ? "" : frame.Text(1024);
-            if (!Fresh(seq, size)) return;
+            if (!Fresh(seq, size, request == 0)) return;
             var call = requests.Answered(request);
             if (code == 0) call?.TrySetResult(frame.Rest());
             else call?.TrySetException(new StatusException(code, user, text));
         }
 
         /// <summary>Checks the sequence number of a frame of size bytes and reports whether it is new.</summary>
-        private bool Fresh(long seq, int size)
+        private bool Fresh(long seq, int size, bool isProbe = false)
         {
             if (seq == 0) return true;
             if (seq <= lastSeq) return false;
             if (seq != lastSeq + 1) throw new BadFrameException("gap in the sequence numbers");
             lastSeq = seq;
             unacked += size;
-            if (seq - acked < AckEvery && unacked < AckBytes) return true;
+            var isDue = isProbe && acksProbes || seq - acked >= AckEvery || unacked >= AckBytes;
+            if (!isDue) return true;
             Acking();
             writer.Ack(seq);
             Write();

@@ -49,7 +49,10 @@ namespace Troupe
     internal sealed class FrameWriter
     {
         internal const int Header = 4;
-        private const int OldestVersion = 3;
+        private const int OldestVersion = 3, NewestVersion = 6;
+
+        /// <summary>From this version on, a client acknowledges each probe at once.</summary>
+        internal const int ProbesVersion = 6;
 
         internal byte[] Buffer = new byte[256];
         internal int Size;
@@ -65,7 +68,7 @@ namespace Troupe
         {
             Begin(FrameKind.Hello);
             Number(OldestVersion);
-            Number(listEdits ? 5UL : 3UL);
+            Number((ulong)(listEdits ? NewestVersion : OldestVersion));
             Number(resume ? 1UL : 0UL);
             Text(token);
             Text(device);

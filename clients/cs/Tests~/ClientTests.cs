@@ -57,6 +57,17 @@ namespace Troupe.Tests
             Check.Equal("Hello Ack Ping WantLane Ack", gate.Last.Kinds);
         }
 
+        public static void AcknowledgesAProbeAtOnceFromVersion6On()
+        {
+            foreach (var (version, answer) in new[] { (5, ""), (6, " Ack") })
+            {
+                var gate = new FakeGate();
+                gate.Hear(FakeGate.Welcome(version: version));
+                gate.Hear(FakeGate.Reply(1, 0, 0));
+                Check.Equal("Hello Ack Ping WantLane" + answer, gate.Last.Kinds);
+            }
+        }
+
         public static void ResumesWithoutALogin()
         {
             var gate = new FakeGate();

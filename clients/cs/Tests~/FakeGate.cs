@@ -120,7 +120,7 @@ namespace Troupe.Tests
             return body.ToArray();
         }
 
-        internal static byte[] Welcome(bool resumed = false, int last = 0) => Frame(FrameKind.Welcome, 3, resumed ? 1 : 0, 5, "resume-token", last, 15000, 65536, "g");
+        internal static byte[] Welcome(bool resumed = false, int last = 0, int version = 3) => Frame(FrameKind.Welcome, version, resumed ? 1 : 0, 5, "resume-token", last, 15000, 65536, "g");
 
         internal static byte[] Bye(Reason reason, string text = "", int retry = 0) => Frame(FrameKind.Goodbye, (int)reason, text, "", retry);
 

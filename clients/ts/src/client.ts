@@ -4,7 +4,7 @@ import { AccountError } from "./account.js";
 import { guard, messageOf } from "./callbacks.js";
 import {
   decode, encodeAck, encodeGoodbye, encodeHello, encodePing, encodeRequest,
-  Reason, reasonName, Splitter, SUBPROTOCOL,
+  Reason, reasonName, Splitter, SUBPROTOCOL, VERSION_PROBES,
   type Goodbye, type Incoming, type Reply, type Route, type Welcome,
 } from "./frame.js";
 import { ServerClock, Silence, type Link } from "./link.js";
@@ -151,6 +151,7 @@ export class Client {
   private lastSeq = 0;
   private acked = 0;
   private unacked = 0; // bytes of the frames after it
+  private acksProbes = false; // on this connection
   private token = "";
   private ticket: Ticket | undefined;
   private url = "";
@@ -475,7 +476,7 @@ export class Client {
         this.mirrors.pushed(m.push.event);
         if (this.fresh(m.push.seq, size)) this.deliver(m.push.event, m.push.data, m.push.seq === 0);
         return;
-      case "reply": if (this.fresh(m.reply.seq, size)) this.reply(m.reply); return;
+      case "reply": if (this.fresh(m.reply.seq, size, m.reply.request === 0)) this.reply(m.reply); return;
       case "lost": if (this.fresh(m.seq, size)) this.report({ state: "lossy", lost: m.count }); return;
       case "pong":
         this.accepted(m.lastRequest);
@@ -493,6 +494,7 @@ export class Client {
 
   private welcome(w: Welcome) {
     this.token = w.token;
+    this.acksProbes = w.version >= VERSION_PROBES;
     this.contact ||= 1;
     this.since = this.now();
     this.pinged = this.ticked = this.heard;
@@ -540,13 +542,15 @@ export class Client {
   private acking() { this.acked = this.lastSeq; this.unacked = 0; }
 
   /** fresh checks the sequence number of a frame of size bytes and reports whether it is new. */
-  private fresh(seq: number, size: number): boolean {
+  private fresh(seq: number, size: number, isProbe = false): boolean {
     if (seq === 0) return true;
     if (seq <= this.lastSeq) return false;
     if (seq !== this.lastSeq + 1) throw new Error("gap in the sequence numbers");
     this.lastSeq = seq;
     this.unacked += size;
-    if (seq - this.acked >= ACK_EVERY || this.unacked >= ACK_BYTES) { this.acking(); this.write(encodeAck(seq)); }
+    // No timer delays the answer to a probe, because browsers hold back the timers of hidden pages.
+    const isDue = isProbe && this.acksProbes || seq - this.acked >= ACK_EVERY || this.unacked >= ACK_BYTES;
+    if (isDue) { this.acking(); this.write(encodeAck(seq)); }
     return true;
   }
 

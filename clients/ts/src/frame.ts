@@ -7,8 +7,10 @@ import { decodeText, encodeText } from "./text.js";
 
 /** The oldest version spoken here. Its pongs have the gate's time. */
 const VERSION_OLDEST = 3;
+/** From this version on, a client acknowledges each probe at once. */
+export const VERSION_PROBES = 6;
 /** The newest version spoken here. It also has list edits and patches. */
-const VERSION_NEWEST = 5;
+const VERSION_NEWEST = 6;
 export const SUBPROTOCOL = "troupe.v1";
 
 export const Kind = {

@@ -15,6 +15,16 @@ test("acknowledges by bytes, too", async () => {
   client.close();
 });
 
+test("acknowledges a probe at once from version 6 on", async () => {
+  for (const [version, answer] of [[5, []], [6, [ACK]]]) {
+    const { client, sockets: [socket] } = await start();
+    socket.hear(welcome(15000, version));
+    socket.hear(frame(17, 1, 0, 0));
+    assert.deepEqual(socket.kinds, [HELLO, ACK, PING, ...answer]);
+    client.close();
+  }
+});
+
 test("only status 1005 is notDone", async () => {
   const { client, sockets: [socket] } = await start();
   socket.hear(welcome());

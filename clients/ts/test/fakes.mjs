@@ -18,7 +18,7 @@ export function frame(kind, ...fields) {
   return new Uint8Array(out).buffer;
 }
 
-export const welcome = (heartbeat = 15000) => frame(16, 5, 0, 5, "resume-token", 0, heartbeat, 65536, "g");
+export const welcome = (heartbeat = 15000, version = 6) => frame(16, version, 0, 5, "resume-token", 0, heartbeat, 65536, "g");
 export const goodbye = (reason, retry = 0, text = "") => frame(6, reason, text, "", retry);
 export const push = (seq, bytes) => frame(18, seq, 1, new Uint8Array(bytes));
 

@@ -10,7 +10,7 @@ const bytes = (s) => new Uint8Array(Buffer.from(s, "hex"));
 // The same frames as TestGoldenFrames in gate/internal/frame.
 test("encodes what the gate reads", () => {
   assert.equal(hex(encodeHello({ resume: true, token: "tok", device: "dev", client: "cli", lastSeq: 300 })),
-    "000000120103050103746f6b0364657603636c69ac02");
+    "000000120103060103746f6b0364657603636c69ac02");
   assert.equal(hex(encodeRequest({ seq: 1, ack: 2, oneWay: true, method: 3, args: bytes("61") })), "00000006020102010361");
   assert.equal(hex(encodeRequest({ seq: 1, ack: 0, oneWay: false, method: -1, route: { name: "zone", id: -5 }, args: bytes("") })),
     "0000000f02010002ffffffff0f047a6f6e6509");

@@ -22,8 +22,12 @@ const (
 	VersionMobile = 3
 	// VersionBoth has the additions of both VersionListEdits and VersionMobile.
 	VersionBoth = 4
-	// VersionNewest adds KindPatch to VersionBoth.
-	VersionNewest = 5
+	// VersionPatches adds KindPatch to VersionBoth.
+	VersionPatches = 5
+	// VersionProbes adds a rule to VersionPatches: the client acknowledges a Reply to request 0 at once.
+	VersionProbes = 6
+	// VersionNewest is the highest version.
+	VersionNewest = VersionProbes
 )
 
 // HasListEdits reports whether a client with that newest version applies list edits.
