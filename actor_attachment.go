@@ -11,6 +11,7 @@ import (
 	"math"
 	"unsafe"
 
+	"github.com/troupe-go/troupe/internal/cause"
 	"github.com/troupe-go/troupe/internal/docfield"
 	"github.com/troupe-go/troupe/internal/instance"
 )
@@ -37,6 +38,12 @@ func (instanceResolver) CheckDocuments(a *Actor) error { return findUnsaved(a.ce
 
 // SenderOf implements instance.Senders.
 func (instanceResolver) SenderOf(a *Actor) string { return (*causes)(a.cell).code().From }
+
+// HandlesClientMethod implements instance.Senders.
+func (instanceResolver) HandlesClientMethod(a *Actor) bool {
+	why, t := (*causes)(a.cell).code(), a.cell.turn
+	return why.Kind == cause.Handler && why.From == "" && t.at != nil && t.at.m.Info().Access == AccessClient
+}
 
 // SetScope implements instance.Scopes.
 func (instanceResolver) SetScope(a *Actor, s *instance.Scope) { a.cell.turn.scope = s }

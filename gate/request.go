@@ -144,7 +144,7 @@ func (l *link) request(r frame.Request) error {
 	if s.link != l || s.state != sessionOpen {
 		return errDetached
 	}
-	s.lastRequest = r.Seq
+	s.lastRequest, r.Ack = r.Seq, s.receivedLocked(&r)
 	r.Args = append([]byte(nil), r.Args...)
 	if !s.running {
 		return l.executeHereLocked(r)
@@ -249,9 +249,6 @@ func (s *session) count(status *StatusError, target troupe.Ref) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.stats.requests++
-	if s.commands != nil {
-		s.commands.seat.endRequest(status)
-	}
 	if status.Code == CodeOK {
 		return
 	}

@@ -38,7 +38,17 @@ type commandPath struct {
 	// used is the route of the last direct command.
 	used         roomlink.Route
 	stalledUntil time.Time
-	seat         seatState
+	seat         knownSeat
+	// waited counts the ticks since the probe of a seated client, from 1 on.
+	waited int16
+}
+
+// commandPathLocked creates s.commands if necessary. The session has not recorded the requests up to lastRequest then.
+func (s *session) commandPathLocked(lastRequest uint64) *commandPath {
+	if s.commands == nil {
+		s.commands = &commandPath{seat: knownSeat{HasAsked: lastRequest != 0}}
+	}
+	return s.commands
 }
 
 // endRouteLocked makes the session ask again before its next direct command.
@@ -57,29 +67,24 @@ func (s *session) routeOf(node *troupe.Node, r *frame.Request, method string) (r
 	if s.commands == nil && !isCommand {
 		return route, nil
 	}
-	if s.commands == nil {
-		s.commands = new(commandPath)
-	}
-	p := s.commands
+	p := s.commandPathLocked(r.Seq - 1)
 	c, wellFormed := splitCommand(r.Args)
 	c.oneWay = r.Flags&frame.FlagOneWay != 0
 	if !isCommand || !wellFormed || c.oneWay != (method == roomlink.SendMethod) {
 		s.awaitCommandsLocked()
 		s.endRouteLocked()
-		p.seat.beginRequest(!c.oneWay)
+		p.seat.noteRequest(r.Ack)
 		return route, nil
 	}
-	if s.precedesStayLocked(r) {
-		// The player decides, because an earlier request may have taken yet another seat.
-		c.session, c.stay = s.id, p.seat.stay.Before()
+	c.session, c.stay = s.id, p.seat.stayOf(r.Ack)
+	if c.stay == p.seat.Stay.Before() { // the player refuses it
 		return route, c.encode(&s.g.buffers, 0)
 	}
-	c.session, c.stay = s.id, p.seat.stay
 	route = s.currentRouteLocked(node)
 	if route.Room.IsZero() {
 		route = s.fallbackRouteLocked(node)
 	}
-	isForRoom := route.Room.Kind == string(c.kind) && c.stay.Allows(route.Pass)
+	isForRoom := route.Room.Kind == string(c.kind) && c.stay == roomlink.StayOf(route.Pass)
 	if route.Room.IsZero() || !isForRoom {
 		s.endRouteLocked()
 		return roomlink.Route{}, c.encode(&s.g.buffers, 0)

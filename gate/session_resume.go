@@ -62,6 +62,8 @@ type SessionState struct {
 	Missed bool `troupe:"15"`
 	// Grant is Identity.Grant.
 	Grant string `troupe:"16"`
+	// Seat binds the client's room commands to the player's seats.
+	Seat knownSeat `troupe:"17"`
 
 	senders []movedSender `troupe:"-"`
 }
@@ -343,6 +345,9 @@ func (s *session) stateLocked() SessionState {
 		Next: s.out.next, Acked: s.out.acked, LastRequest: s.lastRequest, Lost: s.out.lost,
 		Ended: uint32(s.bye.Reason), EndText: s.bye.Text, Missed: s.missed, Grant: s.who.Grant,
 	}
+	if s.commands != nil {
+		st.Seat = s.commands.seat
+	}
 	for _, e := range s.out.window {
 		st.Window = append(st.Window, StateFrame{Kind: int32(e.kind), Body: e.body})
 	}
@@ -367,9 +372,9 @@ func restore(g *Gate, st SessionState) (*session, error) {
 	s.out = outbox{next: st.Acked + 1, acked: st.Acked, lost: st.Lost}
 	for _, f := range st.Window {
 		s.out.add(frame.Kind(f.Kind), f.Body, false)
-		if frame.Kind(f.Kind) == frame.KindPush {
-			s.noteSeatLocked(f.Body)
-		}
+	}
+	if st.Seat != (knownSeat{}) {
+		s.commands, s.seated = &commandPath{seat: st.Seat}, st.Seat.Seated
 	}
 	for _, f := range st.Inbox {
 		if len(f.Body) <= frame.HeaderBytes {

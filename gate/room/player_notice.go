@@ -2,8 +2,9 @@
 
 // The notices by which a gate binds commands to a stay, and probes a seated client; see roomlink.Notice.
 //
-// A stay refuses earlier commands only if its notice precedes everything that can tell the client of the seat.
-// A late notice, as after a move of the player, would refuse commands that were sent for the new seat.
+// A stay refuses the commands that the client has sent before its notice, so the notice should precede everything that
+// can tell the client of the seat. If a move of the player or its session delays the notice, a reply or the room's snapshot
+// can overtake it. The first commands then fail, which is safer than commands for the earlier seat that run.
 
 package room
 
@@ -15,6 +16,8 @@ import (
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/internal/frame"
 	"github.com/troupe-go/troupe/gate/internal/roomlink"
+	"github.com/troupe-go/troupe/internal/instance"
+	"github.com/troupe-go/troupe/internal/private"
 )
 
 const (
@@ -32,7 +35,8 @@ type seatNotice struct {
 	unknownAt time.Time
 	invited   int64 // the last pass that another actor has reserved
 	watched   int64 // the last such pass for a room that the client was watching
-	bound     int64 // the last pass that refuses the commands of other stays
+	requested int64 // the last pass that the handler of a client's request has taken
+	bound     int64 // the last pass that this session's client cannot have known before its notice
 	hidden    int64 // a pass whose room gets no viewer, because its notice is still in transit
 	// missedStay is true for the first notice to a session whose client shows an earlier stay.
 	missedStay bool
@@ -47,16 +51,23 @@ func (n *seatNotice) renew(e gate.SessionEvent) {
 	if e.Change == gate.Opened {
 		contact := e.Identity.LastContact
 		isKnown := contact != 0 && contact != frame.ContactUnknown
-		n.missedStay, n.hidden = isKnown && contact < n.unknownAt.UnixMilli(), 0
+		n.missedStay, n.hidden, n.bound = isKnown && contact < n.unknownAt.UnixMilli(), 0, 0
 	}
 }
 
 // allows reports whether a command that the gate has marked with a stay may use a pass.
 func (n *seatNotice) allows(stay roomlink.Stay, pass int64) bool {
-	if pass == n.bound {
-		return stay.Allows(pass)
+	switch stay {
+	case 0, roomlink.StayOf(pass):
+		return true
+	case roomlink.StayOf(pass).Before():
+		return false
+	case roomlink.NoStay:
+		return pass != n.bound
+	case roomlink.NextStay:
+		return pass != n.bound || pass == n.requested
 	}
-	return stay != roomlink.StayOf(pass).Before()
+	return pass == n.watched
 }
 
 // reserveInvited is reserve at the request of a room, or of another member of the party.
@@ -86,37 +97,57 @@ func (p *playerCore) hidesRoom() bool {
 	return p.notice.hidden != 0 && p.notice.hidden == p.state.Stored.Pass
 }
 
-// announceSeat tells the gate of a change of the seat. It must run before the client can learn of a new seat.
+// announceSeat tells the gate of a change of the seat. It must run before the client can learn of that change.
 func (p *playerCore) announceSeat() {
 	n, s := &p.notice, &p.state.Stored
 	isNew := s.Pass != 0 && s.Pass != n.pass
-	isOwn := isNew && s.Pass != n.invited
 	if isNew {
-		n.pass, n.unknownAt = s.Pass, time.Now()
-		if isOwn || p.client.Online() {
-			n.unknownAt = n.unknownAt.Add(-contactError)
-		}
+		p.noteNewPass()
 	}
 	isUnseen := n.missedStay || isNew && s.Pass != n.watched
 	n.missedStay = false
 	notice, session := roomlink.Notice{Stay: roomlink.StayOf(n.pass), Seated: s.Pass != 0}, p.client.Session()
+	replaces := isUnseen && len(s.Past) > 0
+	if replaces {
+		n.bound = n.pass
+	}
 	if n.pass == 0 || notice == n.sent || session.IsZero() {
 		return
 	}
-	gates := roomlink.Of(p)
-	isInOrder := gates != nil && gates.PushesAtOnce(p.client)
-	notice.Replaces, notice.Own = isUnseen && isInOrder && len(s.Past) > 0, isOwn
+	notice.Replaces, notice.Requested, notice.MayBeKnown = replaces, n.pass == n.requested, n.pass == n.watched && !isUnseen
 	err := roomlink.Push(p, p.client, roomlink.NoticeEvent, notice.Encode())
 	if err != nil { // the next heartbeat or session tries again
 		return
 	}
 	n.sent = roomlink.Notice{Stay: notice.Stay, Seated: notice.Seated}
-	if notice.Replaces && !isOwn {
-		n.bound = n.pass
+	gates := roomlink.Of(p)
+	if session.Gate == p.Node().Name() || !gates.PushesAtOnce(p.client) {
+		return
 	}
-	if notice.Replaces && session.Gate != p.Node().Name() {
+	// After the reply to Leave, the client may join again and send a command at once.
+	replyEndsStay := !notice.Seated && p.handlesClientRequest()
+	if replaces || replyEndsStay {
 		p.awaitNotice(gates, session.Gate)
 	}
+}
+
+// noteNewPass records when and why the player has got its pass.
+func (p *playerCore) noteNewPass() {
+	n := &p.notice
+	n.pass, n.unknownAt = p.state.Stored.Pass, time.Now()
+	isOwn := n.pass != n.invited
+	if isOwn || p.client.Online() {
+		n.unknownAt = n.unknownAt.Add(-contactError)
+	}
+	if isOwn && p.handlesClientRequest() {
+		n.requested = n.pass
+	}
+}
+
+func (p *playerCore) handlesClientRequest() bool {
+	instances, _ := troupe.Service[private.Instances](p)
+	senders, ok := instances.(instance.Senders[troupe.Actor])
+	return ok && senders.HandlesClientMethod(p.Actor)
 }
 
 // awaitNotice holds the turn for up to gateTimeout, until a gate has this node's pushes. A reply then follows the

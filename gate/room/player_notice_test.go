@@ -17,7 +17,7 @@ func TestFirstCommandBehindItsJoin(t *testing.T) {
 	inRace(t, func(t *testing.T, w *world, ann *bot, _ map[string]int) {
 		ctx := t.Context()
 		w.commit.Store(int64(20 * time.Millisecond))
-		require.NoError(t, ann.SendLeave())
+		require.NoError(t, ann.Leave(ctx))
 		require.NoError(t, ann.SendPrivate("race", ""))
 		require.NoError(t, ann.race.Drive(ctx, 2), "behind a one-way join")
 
@@ -27,6 +27,26 @@ func TestFirstCommandBehindItsJoin(t *testing.T) {
 		time.Sleep(time.Millisecond)
 		require.NoError(t, ann.race.Drive(ctx, 3), "behind a call")
 		require.NoError(t, <-joined)
+	})
+}
+
+func TestFirstCommandBehindAJoinThatFollowsADelayedNotice(t *testing.T) {
+	inRace(t, func(t *testing.T, w *world, ann *bot, nodes map[string]int) {
+		defer w.Heal()
+		w.Network().Set(w.Name(nodes["player"]), w.Name(nodes["gate"]), memory.Faults{Delay: 100 * time.Millisecond})
+		require.NoError(t, ann.Leave(t.Context()))
+		require.NoError(t, ann.SendPrivate("race", ""))
+		require.NoError(t, ann.race.Drive(t.Context(), 2))
+	})
+}
+
+func TestCommandBehindItsClientsChangeOfRoomIsRefused(t *testing.T) {
+	inRace(t, func(t *testing.T, w *world, ann *bot, _ map[string]int) {
+		w.commit.Store(int64(20 * time.Millisecond))
+		require.NoError(t, ann.SendLeave())
+		require.NoError(t, ann.SendPrivate("race", ""))
+		requireRefused(t, ann.race.Drive(t.Context(), 2), room.ErrNoSeat)
+		require.NoError(t, ann.race.Drive(t.Context(), 3))
 	})
 }
 

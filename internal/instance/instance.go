@@ -20,6 +20,8 @@ type Resolver[Caller, Actor any] interface {
 type Senders[Actor any] interface {
 	// SenderOf returns the actor whose message a is handling, as by Ref.String, or "" if no actor has sent it.
 	SenderOf(a *Actor) string
+	// HandlesClientMethod reports whether a runs a handler that clients may call, for a message that no actor has sent.
+	HandlesClientMethod(a *Actor) bool
 }
 
 // Erasures is also implemented by a node's Resolver.

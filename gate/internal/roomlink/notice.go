@@ -7,6 +7,14 @@ import "encoding/binary"
 // A Stay identifies the time for which a player holds one seat. 0 means that it is unknown.
 type Stay uint32
 
+// A gate marks a command with one of these values if its client has not sent it for a stay that the gate knows.
+const (
+	// NoStay precedes the first notice of the session.
+	NoStay Stay = 1
+	// NextStay follows a request that the client has sent while it knew that it had no seat.
+	NextStay Stay = 5
+)
+
 // StayOf returns the stay of a pass.
 func StayOf(pass int64) Stay { return Stay(pass) | 3 }
 
@@ -19,20 +27,23 @@ type Notice struct {
 	// Stay is the player's current stay, or its last one if Seated is false.
 	Stay   Stay
 	Seated bool
-	// Replaces reports that the client may still show an earlier stay, and cannot learn of this one before the notice.
+	// Replaces reports that the client may still show an earlier stay, even if its gate knows none.
 	Replaces bool
-	// Own reports that the player has taken the seat in one of its own handlers, perhaps at the client's request.
-	Own bool
+	// Requested reports that the player has taken the seat in the handler of a client's request.
+	Requested bool
+	// MayBeKnown reports that the room can show the seat to the client before the notice.
+	MayBeKnown bool
 }
 
 // NoticeEvent is live.Event. A notice has the form of an empty snapshot of view 0, which no game has.
 const NoticeEvent = 127
 
 const (
-	noticeHead   = 1
-	flagSeated   = 1
-	flagReplaces = 2
-	flagOwn      = 4
+	noticeHead     = 1
+	flagSeated     = 1
+	flagReplaces   = 2
+	flagRequested  = 4
+	flagMayBeKnown = 8
 )
 
 // Encode returns the data of the push.
@@ -44,8 +55,11 @@ func (n Notice) Encode() []byte {
 	if n.Replaces {
 		flags |= flagReplaces
 	}
-	if n.Own {
-		flags |= flagOwn
+	if n.Requested {
+		flags |= flagRequested
+	}
+	if n.MayBeKnown {
+		flags |= flagMayBeKnown
 	}
 	return append(binary.AppendUvarint([]byte{noticeHead}, uint64(n.Stay)), flags, 0, 0, 0)
 }
@@ -60,7 +74,10 @@ func ParseNotice(body []byte) (n Notice, ok bool) {
 		return n, false
 	}
 	flags := body[2+size]
-	return Notice{Stay: Stay(stay), Seated: flags&flagSeated != 0, Replaces: flags&flagReplaces != 0, Own: flags&flagOwn != 0}, true
+	return Notice{
+		Stay: Stay(stay), Seated: flags&flagSeated != 0, Replaces: flags&flagReplaces != 0,
+		Requested: flags&flagRequested != 0, MayBeKnown: flags&flagMayBeKnown != 0,
+	}, true
 }
 
 // stayTag begins a fixed32 field with the number 19001. In a command for the player, it precedes the field of sessionTag.
@@ -84,6 +101,3 @@ func CutStay(args []byte) (stay Stay, rest []byte) {
 	}
 	return Stay(binary.LittleEndian.Uint32(args[len(stayTag):])), args[StayBytes:]
 }
-
-// Allows reports whether a command for this stay may use a pass.
-func (s Stay) Allows(pass int64) bool { return s == 0 || s == StayOf(pass) }

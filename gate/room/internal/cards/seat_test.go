@@ -4,11 +4,13 @@ package cards_test
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
@@ -57,6 +59,57 @@ func TestCommandDoesNotReachASeatThatTheServerHasRequested(t *testing.T) {
 		requireNoSeat(t, ann.Punch(t.Context(), succeed))
 		require.NoError(t, ann.Punch(t.Context(), succeed))
 	})
+}
+
+// The client sends a command every 30 ms until it sees the next room, whatever else it sends.
+func TestCommandsInTransitMissTheNextRoom(t *testing.T) {
+	leave := func(w *world, ann *bot) { require.NoError(w.t, w.Node(0).Call(w.t.Context(), ann.ref, "Leave", nil)) }
+	for name, change := range map[string]func(w *world, ann *bot){
+		"by the server, after a request": func(w *world, ann *bot) {
+			require.NoError(w.t, ann.SendLeaveParty())
+			wait(200 * time.Millisecond)
+			leave(w, ann)
+			require.NoError(w.t, w.Node(0).Call(w.t.Context(), ann.ref, "Private", nil, "ring", ""))
+		},
+		"by a timer of the player, after a request without a seat": func(w *world, ann *bot) {
+			leave(w, ann)
+			wait(time.Second)
+			require.NoError(w.t, ann.LeaveParty(w.t.Context()))
+			player, _ := w.players.Load(ann.ref)
+			p := player.(*cards.Player)
+			require.NoError(w.t, p.Do(func(context.Context) {
+				p.After(0, func(ctx context.Context) { assert.NoError(w.t, p.PlayPrivately(ctx, "ring", "")) })
+			}))
+		},
+		"by the client": func(w *world, ann *bot) {
+			require.NoError(w.t, ann.SendLeave())
+			require.NoError(w.t, ann.SendPrivate("ring", ""))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inWorld(t, 3, cards.Script{Command: move}, func(t *testing.T, w *world) {
+				for node := range 3 {
+					link := w.Link(gatetest.LinkConfig{RoundTrip: 300 * time.Millisecond})
+					id, first := int64(node+1), fmt.Sprint("first", node)
+					ann := w.connectBy(link.Dial, id, client.Config{Login: w.firstAt(id, node)})
+					w.open(first, ann)
+					wait(time.Second)
+					var sender sync.WaitGroup
+					sender.Go(func() {
+						for try := 0; try < 100 && ann.roomKey() == first; try++ {
+							assert.NoError(t, ann.SendPunch(succeed))
+							time.Sleep(30 * time.Millisecond)
+						}
+					})
+					change(w, ann)
+					sender.Wait()
+					require.NotEqual(t, first, ann.roomKey())
+					require.NoError(t, ann.Punch(t.Context(), succeed))
+					require.Equal(t, 1, w.savedCount(ann.roomKey()), "gate %d", node)
+				}
+			})
+		})
+	}
 }
 
 func TestProbeDoesNotShortenASession(t *testing.T) {

@@ -3,6 +3,7 @@
 package cards_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -37,6 +38,8 @@ type rules = room.Rules[cards.Ticket, cards.Prize]
 type world struct {
 	*gatetest.Cluster
 	t *testing.T
+	// players has the last instance of each player.
+	players sync.Map
 
 	mu  sync.Mutex
 	log strings.Builder
@@ -48,7 +51,7 @@ func inWorld(t *testing.T, nodes int, script cards.Script, test func(t *testing.
 	synctest.Test(t, func(t *testing.T) {
 		w, queue := &world{t: t}, troupetest.NewQueue(t)
 		w.Cluster = gatetest.Start(t, troupetest.Config{
-			Nodes: nodes, Server: func(int) server.Config { return assembly(&script) }, Store: ormtest.NewMemory(), Disk: true,
+			Nodes: nodes, Server: func(int) server.Config { return w.assembly(&script) }, Store: ormtest.NewMemory(), Disk: true,
 			Setup:  func(_ int, node *troupe.Node) { queue.Join(node) },
 			Logger: slog.New(slog.NewTextHandler(w, &slog.HandlerOptions{Level: slog.LevelWarn})),
 		})
@@ -56,7 +59,7 @@ func inWorld(t *testing.T, nodes int, script cards.Script, test func(t *testing.
 	})
 }
 
-func assembly(script *cards.Script) server.Config {
+func (w *world) assembly(script *cards.Script) server.Config {
 	noLogin := func(context.Context, *http.Request) (gate.Identity, error) {
 		return gate.Identity{}, errors.ErrUnsupported
 	}
@@ -69,14 +72,15 @@ func assembly(script *cards.Script) server.Config {
 			matchmaking.Part(matchmaking.Config[cards.Ticket]{Rule: pairs, Begin: room.Begin[cards.Ticket]("ring")}),
 			{Name: "script", Setup: func(_ context.Context, on *server.Server) error {
 				troupe.Provide(on.Node(), script)
-				troupe.Provide(on.Node(), &cards.Build{Options: ticketWithNaN})
+				troupe.Provide(on.Node(), &cards.Build{Options: w.startPlayer})
 				return nil
 			}},
 		},
 	}
 }
 
-func ticketWithNaN(_ *cards.Player, opts *room.Options[cards.Ticket, cards.Prize]) {
+func (w *world) startPlayer(p *cards.Player, opts *room.Options[cards.Ticket, cards.Prize]) {
+	w.players.Store(p.Ref(), p)
 	opts.Ticket = func(string) cards.Ticket { return cards.Ticket{Ratio: math.NaN()} }
 }
 
@@ -132,9 +136,11 @@ type bot struct {
 	session *client.Client
 
 	mu       sync.Mutex
+	player   live.Mirror[bots.PlayerDataState]
 	ring     live.Mirror[bots.RingDataState]
 	fighters live.SpaceMirror[bots.FighterState]
 	hits     []int32
+	lastRoom string
 }
 
 func (w *world) connect(id int64) *bot { return w.connectBy(w.Dial, id, client.Config{}) }
@@ -155,7 +161,7 @@ func (w *world) connectBy(dial func(troupe.Ref, client.Config) *client.Client, i
 	cfg.OnPush = func(push client.Push) {
 		b.mu.Lock()
 		defer b.mu.Unlock()
-		for _, take := range []func(int32, []byte) (bool, error){b.ring.Take, b.fighters.Take, events.Take} {
+		for _, take := range []func(int32, []byte) (bool, error){b.player.Take, b.ring.Take, b.fighters.Take, events.Take} {
 			if _, err := take(push.Event, push.Data); err != nil {
 				w.t.Error(err)
 			}
@@ -170,6 +176,14 @@ func (b *bot) received() []int32 {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return slices.Clone(b.hits)
+}
+
+// roomKey returns the key of the room that the player's state names, or that it has last named.
+func (b *bot) roomKey() string {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.lastRoom = cmp.Or(b.player.State.At.Room, b.lastRoom)
+	return b.lastRoom
 }
 
 func (b *bot) chatLines() int {
