@@ -275,6 +275,7 @@ func (s *SessionState) code(c codec.Coder) {
 		c.Text(14, &s.EndText)
 		c.Bool(15, &s.Missed)
 		c.Text(16, &s.Grant)
+		s.Seat.code(c.Struct(17))
 	}
 }
 

@@ -240,7 +240,7 @@ func (s *session) offer(p Push, body []byte) (err error) {
 			s.skipped = s.skipped || s.issued == 0
 			return errOffline
 		}
-		if over(s.out.queueBytes, half(lim.QueueBytes)) || s.link.isBehindLocked(len(body)) {
+		if over(s.out.volatileBytes, half(lim.QueueBytes)) || s.link.isBehindLocked(len(body)) {
 			s.skipped = true
 			return ErrSlow
 		}

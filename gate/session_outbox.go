@@ -26,6 +26,10 @@ import "github.com/troupe-go/troupe/gate/internal/frame"
 // An outbox is only a data structure; the session applies the limits and starts
 // the writers. The session's lock guards it.
 type outbox struct {
+	// volatileBytes is the part of queueBytes in volatile pushes. Only that part causes further ones to be dropped:
+	// a frame that is dropped behind a large snapshot would cause the next snapshot.
+	volatileBytes int
+
 	windowBytes int
 	queueBytes  int
 	largest     int
@@ -56,12 +60,14 @@ const frameOverhead = frame.HeaderBytes + 2
 
 func (e entry) cost() int { return len(e.body) + entryOverhead }
 
+func (e entry) isVolatile() bool { return e.kind == frame.KindPush && e.seq == 0 }
+
 // appendFrame appends the connection's next frame.
 func (o *outbox) appendFrame(b []byte, e *entry) []byte {
 	if e.raw {
 		return append(b, e.body...)
 	}
-	if o.patches && e.kind == frame.KindPush && e.seq == 0 {
+	if o.patches && e.isVolatile() {
 		return o.patcher.Append(b, e.body)
 	}
 	return frame.AppendSequenced(b, e.kind, e.seq, e.body)
@@ -86,6 +92,9 @@ func (o *outbox) add(kind frame.Kind, body []byte, attached bool) {
 
 // enqueue appends an entry to the queue only.
 func (o *outbox) enqueue(e entry) {
+	if e.isVolatile() {
+		o.volatileBytes += e.cost()
+	}
 	o.queue = append(o.queue, e)
 	o.queueBytes += e.cost()
 	o.enqueued += int64(len(e.body) + frameOverhead)
@@ -138,6 +147,9 @@ func (o *outbox) pop(b []byte, limit int) []byte {
 	for n < len(o.queue) && (n == 0 || len(b)+o.queue[n].cost() <= limit) {
 		b = o.appendFrame(b, &o.queue[n])
 		o.queueBytes -= o.queue[n].cost()
+		if o.queue[n].isVolatile() {
+			o.volatileBytes -= o.queue[n].cost()
+		}
 		n++
 	}
 	o.queue = dropFront(o.queue, n)
@@ -145,7 +157,9 @@ func (o *outbox) pop(b []byte, limit int) []byte {
 }
 
 // disconnect forgets the queue; the window stays.
-func (o *outbox) disconnect() { o.queue, o.queueBytes, o.patcher = nil, 0, frame.Patcher{} }
+func (o *outbox) disconnect() {
+	o.queue, o.queueBytes, o.volatileBytes, o.patcher = nil, 0, 0, frame.Patcher{}
+}
 
 // resume prepares the queue for a client that has received everything up to
 // last. It reports false when the window cannot continue from there.

@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -277,6 +278,32 @@ func TestSnapshotsThatOverflowTheSendQueueFollowLater(t *testing.T) {
 func TestLargeSnapshotArrivesOnce(t *testing.T) {
 	withFairground(t, &fairPlan{stalls: 1, stallBytes: 500 << 10}, func(t *testing.T, g *fairground) {
 		g.admit(1, g.Link(gatetest.LinkConfig{RoundTrip: 30 * time.Millisecond, BytesPerSecond: 500_000}).Dial)
+		time.Sleep(10 * time.Second)
+		require.EqualValues(t, 1, g.plan.viewers.Load())
+	})
+}
+
+func TestFramesBehindALargeSnapshotAreKept(t *testing.T) {
+	withFairground(t, &fairPlan{stalls: 1, stallBytes: 500 << 10}, func(t *testing.T, g *fairground) {
+		var changes sync.WaitGroup
+		defer changes.Wait()
+		changes.Go(func() {
+			for range 25 {
+				g.plan.round.Add(1)
+				time.Sleep(100 * time.Millisecond)
+			}
+		})
+		g.admit(1, func(_ troupe.Ref, cfg client.Config) *client.Client {
+			cfg.Dial = func(context.Context, string) (net.Conn, error) {
+				ours, theirs := memory.Pipe()
+				go g.Gate(gateNode).ServeConn(narrowConn{theirs, 500_000})
+				return ours, nil
+			}
+			session, err := client.Dial(t.Context(), cfg)
+			require.NoError(t, err)
+			t.Cleanup(func() { _ = session.Close() })
+			return session
+		})
 		time.Sleep(10 * time.Second)
 		require.EqualValues(t, 1, g.plan.viewers.Load())
 	})

@@ -280,6 +280,7 @@ func (p *playerCore) freeSeat() {
 		p.Logger().Error("room: result dropped", "room", lost.Room, "error", "the player has failed to apply too many results")
 	}
 	p.state.clearSeat()
+	p.announceSeat()
 	p.endSearch(s.Room.Name)
 	p.askedForResults = time.Now()
 }
