@@ -212,8 +212,8 @@ type Limits struct {
 	// Defaults to 256 KiB.
 	WindowBytes int
 	// QueueBytes is the same limit for frames that are not written yet. Volatile pushes
-	// are dropped while the queue is half full, counting all replies, and while the client
-	// falls behind. Defaults to 256 KiB.
+	// are dropped while they fill half of the queue, and while the client falls
+	// behind. Defaults to 256 KiB.
 	QueueBytes int
 	// BurstBytes is the extra buffer beyond WindowBytes and QueueBytes for a client that
 	// is catching up. The client must catch up by WindowBytes in each Timeouts.Write. A

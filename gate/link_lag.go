@@ -31,8 +31,8 @@ const (
 
 	// leastLag is the lag from which a link watches its client closely.
 	leastLag = 100 * time.Millisecond
-	// A connection is slow for slowFor after its lag has reached slowAfter new peaks. A lost packet causes only
-	// one peak. The rate of a slow connection predicts the lag of the next push, which may reach maxLag.
+	// A connection is slow for slowFor after its lag has risen to maxLag in at least slowAfter steps. A lost packet causes
+	// only one step. The rate of a slow connection predicts the lag of the next push, which may reach maxLag.
 	slowAfter = 3
 	slowFor   = 20 * time.Second
 	maxLag    = 500 * time.Millisecond
@@ -324,7 +324,8 @@ func (m *lagMeter) noteLag(lag, now time.Duration) {
 	m.lastLag = lag
 	endsAtPeak := m.isBehind && len(m.probes) == 0 && lag > max(m.peakLag-leastLag, leastLag)
 	isStillSlow := endsAtPeak && now < m.slowUntil
-	if m.rises >= slowAfter && lag == m.peakLag || isStillSlow {
+	hasGrown := m.rises >= slowAfter && lag == m.peakLag && lag >= maxLag
+	if hasGrown || isStillSlow {
 		m.slowUntil = now + slowFor
 	}
 }
