@@ -86,6 +86,8 @@ type roomRequest struct {
 	OnlyNew bool     `json:",omitzero"`
 	// PrefersNewest asks for the room that the directory has opened last, in which players gather whom fuller rooms refuse.
 	PrefersNewest bool `json:",omitzero"`
+	// Skipped is the key in Tried that the player avoids by Player.SkipLastRoom. That room has not refused.
+	Skipped string `json:",omitzero"`
 }
 
 // directory sends players to rooms. It stores nothing, has no timer, and only advises: a room decides about its seats.

@@ -12,10 +12,14 @@ import (
 )
 
 // pickLine follows a search that has found no line with free seats which the player has not tried. A line never
-// ends, so another opens only while all are full. Otherwise the player returns to a line, which tells why it refuses.
+// ends, so another opens only while all are full, except for a skipped one. Otherwise the player returns to a line, which
+// tells why it refuses.
 func (d *directory) pickLine(ctx context.Context, m pickRequest, name string, lines int) (pickReply, error) {
 	wanted := m.Wanted
-	line := d.index.fullest(wanted.Seats, func(room *indexedRoom) bool { return slices.Contains(wanted.Tried, room.key) })
+	hasRefused := func(room *indexedRoom) bool {
+		return room.key != wanted.Skipped && slices.Contains(wanted.Tried, room.key)
+	}
+	line := d.index.fullest(wanted.Seats, hasRefused)
 	for number := 1; line == nil && number <= lines; number++ {
 		key := lineKey(name, number)
 		if d.index.rooms[key] != nil || slices.Contains(wanted.Tried, key) {

@@ -36,4 +36,6 @@
 //   - [Player.Search] waits for opponents, with whom the match begins. Pass [Begin] to package matchmaking.
 //   - [Player.OpenRoom] and [Player.JoinByCode] are for a lobby with a host. [Player.PlayPrivately] is for a party.
 //   - [Open] seats players that the server has chosen, as in a tournament.
+//   - [Player.Travel] leads from one room to the next, as between the maps of a world. With [Options.Location], a
+//     player without a seat enters its map by itself.
 package room

@@ -192,7 +192,7 @@ func (p *playerCore) joinPublic(ctx context.Context, kind, mode string, mayOpen 
 	}
 	wanted := roomRequest{Kind: kind, Seats: len(players), MayOpen: mayOpen}
 	if skipped.Kind == kind {
-		wanted.Tried = []string{skipped.Name}
+		wanted.Tried, wanted.Skipped = []string{skipped.Name}, skipped.Name
 	}
 	countRefusal := sync.OnceFunc(p.refusedPublicJoins.count)
 	return p.tryPublicRooms(ctx, mode, wanted, func(room troupe.Ref, setup roomSetup) (tryNext bool, err error) {

@@ -205,7 +205,7 @@ func (t *trip) run(ctx context.Context) error {
 	}
 	wanted := roomRequest{Kind: to.Kind, Seats: 1, MayOpen: true}
 	if t.journey.Skipped != "" {
-		wanted.Tried = []string{t.journey.Skipped}
+		wanted.Tried, wanted.Skipped = []string{t.journey.Skipped}, t.journey.Skipped
 	}
 	return p.tryPublicRooms(ctx, to.Mode, wanted, enter)
 }
