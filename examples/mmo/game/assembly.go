@@ -34,7 +34,7 @@ func Assembly(c *content.Content, open func() (*flow.Charts, error), group strin
 		Name: "mmo", Kinds: Kinds(), Documents: Documents(),
 		Parts: []server.Part{
 			c.Part(group, append([]table.Option{validate}, options...)...),
-			room.Part(room.Config{PublicRooms: true}),
+			room.Part(room.Config{PublicRooms: true, Places: places}),
 			jobs.Part(jobs.Config{}),
 			history.Part(history.Config{Keep: 7 * 24 * time.Hour}),
 			{Name: "charts", Setup: func(ctx context.Context, s *server.Server) error {

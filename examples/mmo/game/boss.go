@@ -73,8 +73,8 @@ func (l *Line) tellLowerPlaces(m *Monster) {
 
 // attackers returns the heroes in the line who have hurt a monster.
 func (l *Line) attackers(m *Monster) (heroes []*Hero) {
-	for _, h := range l.Doc.Data.Heroes {
-		if h != nil && m.Damage[h.ID] > 0 {
+	for h := range l.heroes {
+		if m.Damage[h.ID] > 0 {
 			heroes = append(heroes, h)
 		}
 	}

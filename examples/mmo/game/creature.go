@@ -11,14 +11,14 @@ import (
 //
 //troupe:live 2 space
 type Creature struct {
-	Pos   [2]float32 `live:"all,step=1/32,pack=16"`
-	HP    int32      `live:"all"`
-	MaxHP int32      `live:"all"`
-	Kind  uint8      `live:"all"`
-	Look  int32      `live:"all"`
-	Level int32      `live:"all"`
-	Name  string     `live:"all"`
-	ID    int64      `live:"all"` // of the player, monster or item
+	Pos   [2]float32   `live:"all,step=1/32,pack=16"`
+	HP    int32        `live:"all"`
+	MaxHP int32        `live:"all"`
+	Kind  CreatureKind `live:"all"`
+	Look  int32        `live:"all"`
+	Level int32        `live:"all"`
+	Name  string       `live:"all"`
+	ID    int64        `live:"all"` // of the player, monster or item
 	// Serial identifies the creature in its line, for Attack and EventHit.
 	Serial int32 `live:"all"`
 
@@ -26,9 +26,12 @@ type Creature struct {
 	Owners []troupe.Ref `orm:"omitzero"` // of personal loot
 }
 
-// The types of creatures.
+// CreatureKind is a named type, so the lock file protects its stored values.
+type CreatureKind uint8
+
+// The kinds of creatures.
 const (
-	KindHero uint8 = iota + 1
+	KindHero CreatureKind = iota + 1
 	KindFoe
 	KindLoot
 )

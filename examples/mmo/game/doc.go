@@ -4,7 +4,7 @@
 //
 //	kind     form       key            persistent state
 //	player   virtual    character id   gold, bag, purchases, position
-//	line     room       random         heroes, monsters and loot of one copy of a zone, or of a dungeon
+//	line     room       such as 1~2    heroes, monsters and loot of one copy of a zone (a place), or of a dungeon
 //	zone     virtual    zone number    none: it forwards an operator's calls to the lines
 //	party    virtual    name           the number of its dungeon run
 //	mailbox  virtual    character id   mail
@@ -29,7 +29,7 @@
 //   - G6: A trade changes both players in one transaction. All other changes of gold and
 //     items are also recorded in the Ledger, so an audit can show that trades conserve them.
 //   - G7: A hero has a seat in at most one line. That line owns its position and hit points,
-//     and returns them in its result. The player joins the next line only after that result.
+//     and returns them in its result. Player.Travel enters the next line only after that result.
 //   - G8: A kill or a pickup changes only the line's document. The line then settles the
 //     gain, which reaches the player exactly once.
 //   - G9: A potion leaves the bag in the same save that adds it to the player's total. The

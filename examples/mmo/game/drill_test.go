@@ -142,7 +142,11 @@ func startDrillWorld(t *testing.T, seed uint64) *drillWorld { return startWorldW
 
 // startWorldWith replaces built-in tables with files, which are given by name.
 func startWorldWith(t *testing.T, seed uint64, files map[string]string) *drillWorld {
-	w := &drillWorld{t: t, store: ormtest.NewMemory(), contentDir: t.TempDir()}
+	return startWorldOn(t, ormtest.NewMemory(), seed, files)
+}
+
+func startWorldOn(t *testing.T, store *ormtest.Memory, seed uint64, files map[string]string) *drillWorld {
+	w := &drillWorld{t: t, store: store, contentDir: t.TempDir()}
 	for name, text := range files {
 		require.NoError(t, os.WriteFile(filepath.Join(w.contentDir, name), []byte(text), 0o600))
 	}

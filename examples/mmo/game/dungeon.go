@@ -27,6 +27,8 @@ const (
 	maxParty = 5
 	// lootingTime is how long a cleared dungeon stays open.
 	lootingTime = 30 * time.Second
+	// keepEmpty is how long a dungeon waits for its party.
+	keepEmpty = 5 * time.Minute
 )
 
 func crypt() content.Zone {
@@ -56,6 +58,16 @@ type Progress struct {
 	Cleared         bool
 }
 
+func (l *Line) openDungeon(zone content.Zone) {
+	for _, home := range zone.Spawns {
+		for range home.Count {
+			l.spawn(home, false)
+		}
+	}
+	l.Doc.Data.Dungeon.Monsters = int32(len(l.Doc.Data.Monsters))
+	l.SetKeepEmpty(keepEmpty)
+}
+
 func (l *Line) advanceDungeon() {
 	progress := &l.Doc.Data.Dungeon
 	progress.Slain++
@@ -75,40 +87,27 @@ func (p *Player) EnterDungeon(ctx context.Context, party string) error {
 	if err != nil {
 		return err
 	}
-	if err := p.leaveLine(ctx); err != nil {
-		return err
-	}
-	p.moveBody(Crypt, 0, 0)
-	p.Doc.Data.Party = fold(party)
-	return p.arrive(ctx)
-}
-
-// joinDungeon seats the player at the entrance of its party's present run.
-func (p *Player) joinDungeon(ctx context.Context) error {
-	d := &p.Doc.Data
-	d.X, d.Y = crypt().Square()
-	key, err := p.joinRun(ctx, "")
+	key, err := p.enterRun(ctx, fold(party), "")
 	if errors.Is(err, room.ErrNoRoom) { // that run has ended
-		_, err = p.joinRun(ctx, key)
+		_, err = p.enterRun(ctx, fold(party), key)
 	}
-	if errors.Is(err, room.ErrFull) {
-		p.goHome()
+	if err == nil {
+		p.Doc.Data.Party = fold(party)
 	}
 	return err
 }
 
-func (p *Player) joinRun(ctx context.Context, ended string) (string, error) {
-	key, err := PartyNamed(p, p.Doc.Data.Party).Dungeon(ctx, ended)
+func (p *Player) enterRun(ctx context.Context, party, ended string) (
+	key string, err error,
+) {
+	key, err = PartyNamed(p, party).Dungeon(ctx, ended)
 	if err != nil {
 		return "", err
 	}
-	line := troupe.Name(KindLine, key)
-	// Open does nothing if the room has opened before. JoinRoom does nothing
-	// if Open has seated the player.
-	if err := room.Open(ctx, p, line, modeOf(Crypt), p.Ref()); err != nil {
-		return key, err
-	}
-	return key, p.JoinRoom(ctx, line)
+	return key, p.Travel(ctx, room.Destination{
+		Kind: KindLine, Key: key, Mode: modeOf(Crypt), Open: true,
+		Entrance: square,
+	})
 }
 
 // PartyData is the persistent state of a party.

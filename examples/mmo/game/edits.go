@@ -22,9 +22,9 @@ func (d *PlayerData) CheckEdit(next *PlayerData) error {
 		return errors.New("the name is the player's login, and cannot change; the player can create a character with another name")
 	case next.Guild != d.Guild:
 		return errors.New("the guild has its own list of members; call JoinGuild or LeaveGuild instead")
-	case d.Line != "" && next.Look != d.Look:
+	case d.At.Playing && next.Look != d.Look:
 		return errors.New("the line has the look of a player in the world; edit after the logout")
-	case d.Line != "" && next.body() != d.body():
+	case d.At.Playing && next.body() != d.body():
 		return errors.New("the line has the position and the health of a player in the world; call Teleport, or edit after the logout")
 	}
 	return nil

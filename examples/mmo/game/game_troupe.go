@@ -547,6 +547,7 @@ func (r LineRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay b
 // nothing after the room has ended, unless the room is paused.
 //
 // A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+// A place, and an endless room with SetKeepEmpty, only remove their players, and keep their state; see DeleteRoom.
 func (r LineRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &lineAbortRoom)
 }
@@ -568,6 +569,19 @@ func (r LineRef) SendRoomMessage(data []byte) error {
 	return roomwire.SendRoomRoomMessage(r.Handle, &lineRoomMessage, data)
 }
 
+// DeleteRoom calls the handler Line.DeleteRoom and waits for its reply.
+//
+// DeleteRoom aborts the room, and deletes its state after Rules.Keep. That is the only way to end a place, which
+// opens again with a new state at its next message. Operators need the permission "change"; the support role lacks it.
+func (r LineRef) DeleteRoom(ctx context.Context) error {
+	return roomwire.CallRoomDeleteRoom(ctx, r.Handle, &lineDeleteRoom)
+}
+
+// SendDeleteRoom sends a one-way message to Line.DeleteRoom without waiting.
+func (r LineRef) SendDeleteRoom() error {
+	return roomwire.SendRoomDeleteRoom(r.Handle, &lineDeleteRoom)
+}
+
 // lineHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type lineHandlers interface {
@@ -579,13 +593,14 @@ type lineHandlers interface {
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	DeleteRoom(ctx context.Context) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ lineHandlers = (*Line)(nil)
 
 // lineMethods lists the handlers in order of their numbers.
-var lineMethods = []troupe.AnyMethod{&lineStatus, &lineSpawn, &lineAttack, &lineEquip, &lineMove, &lineRoomCommand, &lineAbortRoom, &lineRoomMessage}
+var lineMethods = []troupe.AnyMethod{&lineStatus, &lineSpawn, &lineAttack, &lineEquip, &lineMove, &lineRoomCommand, &lineAbortRoom, &lineRoomMessage, &lineDeleteRoom}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Line) TroupeMethods() []troupe.AnyMethod { return lineMethods }
@@ -722,6 +737,8 @@ var lineRoomCommand = troupe.InheritedMethod{Number: 6, New: func(number int32) 
 var lineAbortRoom = troupe.InheritedMethod{Number: 7, New: roomwire.NewRoomAbortRoom}
 
 var lineRoomMessage = troupe.InheritedMethod{Number: 8, New: roomwire.NewRoomRoomMessage}
+
+var lineDeleteRoom = troupe.InheritedMethod{Number: 9, New: roomwire.NewRoomDeleteRoom}
 
 // lineCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
 func lineCommands(ctx context.Context, self any, seat room2.Seat, method int32, args []byte) ([]byte, error) {
@@ -1357,7 +1374,7 @@ func (r PlayerRef) SendSession(e gate.SessionEvent) error {
 
 // Join calls the handler Player.Join and waits for its reply.
 //
-// Join puts the player into the world, also after WatchLine, and returns its state.
+// Join returns the player's state once it is in the world, also after WatchLine.
 func (r PlayerRef) Join(ctx context.Context) (Self, error) {
 	reply, err := troupe.Invoke(ctx, r.Handle, &playerJoin, wire.Empty{})
 	return reply.R0, err
@@ -1384,7 +1401,7 @@ func (r PlayerRef) SendSheet() error {
 // Use calls the handler Player.Use and waits for its reply.
 //
 // Use consumes one potion or other food. The change of the bag leads to
-// sendStats (G9).
+// sendStats.
 func (r PlayerRef) Use(ctx context.Context, item int32) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerUse, playerUseArgs{Item: item})
 	return err
@@ -1851,8 +1868,7 @@ func (r PlayerRef) StepAgree(trade int64, by int64, revision int32) troupe.Step 
 
 // ReturnHome calls the handler Player.ReturnHome and waits for its reply.
 //
-// ReturnHome takes the player to the first town, also from a dungeon or a
-// paused line.
+// ReturnHome takes the player to the first town, also from a dungeon or a paused line.
 func (r PlayerRef) ReturnHome(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerReturnHome, wire.Empty{})
 	return err
@@ -1969,7 +1985,7 @@ func (r PlayerRef) SendRoomSend(kind string, method int32, args []byte) error {
 //
 // Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
 // Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
-// If a match has just been found, Leave fails with matchmaking.ErrMatched.
+// While the client is connected, Leave also cancels a journey. If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r PlayerRef) Leave(ctx context.Context) error {
 	return roomwire.CallPlayerLeave(ctx, r.Handle, &playerLeave)
 }
@@ -3490,7 +3506,7 @@ func (r ZoneRef) SendStatus() error {
 // Spawn calls the handler Zone.Spawn and waits for its reply.
 //
 // Spawn lets a game master create monsters in each line of the zone. It returns the number of those lines,
-// which is 0 if the zone has had no player for keepEmpty.
+// which is 0 until a player has entered the zone.
 func (r ZoneRef) Spawn(ctx context.Context, monster int32, count int32, x float32, y float32) (int32, error) {
 	reply, err := troupe.Invoke(ctx, r.Handle, &zoneSpawn, zoneSpawnArgs{Monster: monster, Count: count, X: x, Y: y})
 	return reply.R0, err
@@ -7107,3 +7123,42 @@ func (*PlayerData) LiveView() int32 { return 1 }
 func (*PlayerData) LiveUntagged() []string {
 	return []string{"Tasks[].Deed", "Tasks[].Text", "Tasks[].Done", "Trade.Give.Items[].Item", "Trade.Give.Items[].Count", "Trade.Get.Items[].Item", "Trade.Get.Items[].Count"}
 }
+
+// troupeConstants has the names of constants, by type and value.
+var troupeConstants = map[string]map[string]string{
+	"game.CreatureKind": {
+		"1": "KindHero",
+		"2": "KindFoe",
+		"3": "KindLoot",
+	},
+}
+
+// TroupeConstants lets the console show the names of constants.
+func (*Chat) TroupeConstants() map[string]map[string]string { return troupeConstants }
+
+// TroupeConstants lets the console show the names of constants.
+func (*Guild) TroupeConstants() map[string]map[string]string { return troupeConstants }
+
+// TroupeConstants lets the console show the names of constants.
+func (*Line) TroupeConstants() map[string]map[string]string { return troupeConstants }
+
+// TroupeConstants lets the console show the names of constants.
+func (*Mailbox) TroupeConstants() map[string]map[string]string { return troupeConstants }
+
+// TroupeConstants lets the console show the names of constants.
+func (*Names) TroupeConstants() map[string]map[string]string { return troupeConstants }
+
+// TroupeConstants lets the console show the names of constants.
+func (*Party) TroupeConstants() map[string]map[string]string { return troupeConstants }
+
+// TroupeConstants lets the console show the names of constants.
+func (*Player) TroupeConstants() map[string]map[string]string { return troupeConstants }
+
+// TroupeConstants lets the console show the names of constants.
+func (*Rank) TroupeConstants() map[string]map[string]string { return troupeConstants }
+
+// TroupeConstants lets the console show the names of constants.
+func (*Vault) TroupeConstants() map[string]map[string]string { return troupeConstants }
+
+// TroupeConstants lets the console show the names of constants.
+func (*Zone) TroupeConstants() map[string]map[string]string { return troupeConstants }

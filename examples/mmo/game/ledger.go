@@ -23,15 +23,13 @@ func (d *PlayerData) openLedger() {
 }
 
 // book adds gold and items from any source other than a trade. Negative amounts remove them.
+// A reward may exceed maxStack, which limits only what the player buys or trades for.
 func (d *PlayerData) book(gold int64, item, count int32) {
 	d.Gold += gold
 	d.Ledger.Gold += gold
 	addItems(d.Bag, item, count)
 	addItems(d.Ledger.Items, item, count)
 }
-
-// fitting reduces count to the room in the item's stack.
-func (d *PlayerData) fitting(item, count int32) int32 { return min(count, maxStack-d.Bag[item]) }
 
 func addItems(items map[int32]int32, item, count int32) {
 	if items[item] += count; items[item] == 0 {

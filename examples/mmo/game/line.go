@@ -45,7 +45,8 @@ func mapOf(z content.Zone) Map {
 	return Map{Zone: z.ID, Name: z.Name, Look: int32(z.Look), Town: z.Town, Neighbours: [4]int64{z.North, z.East, z.South, z.West}}
 }
 
-// Line is a room that runs one copy of a zone. Its mode is the zone's number. A dungeon is a private line.
+// Line is a room that runs one copy of a zone. Its mode is the zone's number. The lines of
+// the table's zones are places, and a dungeon is an ordinary room.
 type Line struct {
 	room.Room[LineData, Ticket, Prize]
 	area    room.Area[Creature]
@@ -53,6 +54,7 @@ type Line struct {
 	charts  *flow.Charts   // of the node; see zoneCharts
 	ofZone  *flow.Charts   // nil until the first monster acts
 	foes    map[int32]*foe // the behavior of the monsters, by serial
+	size    int            // the last argument of SetMaxPlayers
 	moves   int64
 	meter   meter
 }
@@ -63,9 +65,20 @@ const (
 	ticksPerSecond = int64(time.Second / tickEvery)
 	// defaultCap is the number of players in a line of a zone whose row has no Cap.
 	defaultCap = 200
-	// keepEmpty is how long a line without players keeps its monsters and loot.
-	keepEmpty = 5 * time.Minute
+	maxLines   = 100
 )
+
+// places is room.Config.Places.
+func places(node *troupe.Node, kind, name string) (lines int) {
+	c, ok := troupe.Service[*content.Content](node)
+	if !ok || kind != KindLine {
+		return 0
+	}
+	if _, exists := c.Tables().Zones[zoneOf(name)]; !exists {
+		return 0
+	}
+	return maxLines
+}
 
 // OnActivate continues the saved line.
 func (l *Line) OnActivate(ctx context.Context) error {
@@ -121,9 +134,8 @@ func (l *Line) rules() room.Rules[Ticket, Prize] {
 
 func (l *Line) creatures(yield func(*Creature) bool) {
 	d := &l.Doc.Data
-	for _, h := range d.Heroes {
-		isHere := h != nil && l.StatusAt(h.Seat) != room.Gone
-		if isHere && !yield(&h.Creature) {
+	for h := range l.heroes {
+		if !yield(&h.Creature) {
 			return
 		}
 	}
@@ -158,21 +170,40 @@ func (l *Line) camera(troupe.Ref) (x, y float32) {
 // modeOf returns the mode of a zone's lines.
 func modeOf(zone int64) string { return strconv.FormatInt(zone, 10) }
 
+// zoneOf is the inverse of modeOf. It returns 0 for any other text.
+func zoneOf(mode string) int64 {
+	if zone, err := strconv.ParseInt(mode, 10, 64); err == nil && modeOf(zone) == mode {
+		return zone
+	}
+	return 0
+}
+
 func (l *Line) open(_ context.Context, o room.Opening[Ticket]) error {
-	l.Doc.Data.Map.Zone = o.Players[0].Ticket.Body.Zone
+	l.Doc.Data.Map.Zone, l.size = zoneOf(o.Mode), 0
 	zone, ok := l.content.zone(l.Doc.Data.Map.Zone)
 	if !ok {
 		return ErrNotThere
 	}
-	l.Doc.Data.Map = mapOf(zone)
-	l.populate(zone)
-	l.SetKeepEmpty(keepEmpty)
+	if zone.ID == Crypt {
+		l.openDungeon(zone)
+	}
 	opened := time.Now().UTC().Format("2006-01-02 15:04:05.000")
 	l.SetLabel(opened + " " + zone.Name) // the time orders the lines
-	if zone.ID == Crypt {
-		l.SetAccess(room.ByKey)
+	return l.follow(zone)
+}
+
+// follow applies the zone's row. A place opens only once, so the tick repeats
+// this for the tables that an operator has applied since.
+func (l *Line) follow(zone content.Zone) error {
+	l.Doc.Data.Map = mapOf(zone)
+	if zone.ID != Crypt {
+		l.populate(zone)
 	}
-	return l.SetMaxPlayers(cmp.Or(zone.Cap, defaultCap))
+	if size := cmp.Or(zone.Cap, defaultCap); size != l.size {
+		l.size = size
+		return l.SetMaxPlayers(size)
+	}
+	return nil
 }
 
 func (l *Line) nextSerial() int32 {
@@ -197,17 +228,15 @@ func (l *Line) Status(context.Context) (LineStatus, error) {
 	d := &l.Doc.Data
 	s := LineStatus{Key: l.Ref().Name, Node: l.Node().Name(), Monsters: int32(len(d.Monsters)), Moves: l.moves, Ticks: d.Tick}
 	s.TickMean, s.TickMax = l.meter.read()
-	for _, h := range d.Heroes {
-		if h != nil {
-			s.Players++
-		}
+	for range l.heroes {
+		s.Players++
 	}
 	return s, nil
 }
 
 // Spawn creates monsters that do not respawn.
 func (l *Line) Spawn(_ context.Context, monster, count int32, x, y float32) error {
-	if l.Seats() == 0 {
+	if l.Doc.Data.Map.Zone == 0 {
 		return room.ErrNoRoom
 	}
 	if err := l.content.checkSpawn(monster, count); err != nil {

@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/room"
@@ -178,7 +179,7 @@ func TestDungeonKeepsItsProgress(t *testing.T) {
 		ann.grant(4, 1)
 		var entering sync.WaitGroup
 		for p, party := range map[*drillPlayer]string{ann: "Lions", bob: "lions", cid: "Tigers"} {
-			entering.Go(func() { _ = p.EnterDungeon(ctx, party) }) // after an error, the player's actor retries
+			entering.Go(func() { assert.NoError(t, p.EnterDungeon(ctx, party)) })
 		}
 		entering.Wait()
 		time.Sleep(2 * time.Second)
@@ -221,16 +222,35 @@ func TestDungeonKeepsItsProgress(t *testing.T) {
 	})
 }
 
+func TestLoginReturnsToTheDungeonWhileItRuns(t *testing.T) {
+	testlevel.Landing(t, "three nodes for seven minutes")
+	inWorldWith(t, strawTables, func(w *drillWorld) {
+		ann := w.enterAt("Ann", 0, 2, 600, 600)
+		require.NoError(w.t, ann.EnterDungeon(w.t.Context(), "Lions"))
+		for _, stay := range []struct {
+			away time.Duration
+			zone int64
+		}{{time.Second, Crypt}, {keepEmpty + 2*time.Minute, 1}} {
+			require.NoError(w.t, ann.session.Close())
+			time.Sleep(stay.away)
+			ann = w.logIn("Ann", 0, w.Dial)
+			time.Sleep(3 * time.Second)
+			require.Equal(w.t, stay.zone, ann.view().Map.Zone)
+		}
+	})
+}
+
 func TestDungeonHoldsOneParty(t *testing.T) {
 	inWorldWith(t, strawTables, func(w *drillWorld) {
 		for i := range maxParty {
 			require.NoError(w.t, w.enterAt(fmt.Sprint("Hero", i), 0, 1, 600, 600).EnterDungeon(w.t.Context(), "Lions"))
 		}
 		late := w.enterAt("Late", 0, 2, 600, 600)
+		hero, seat := late.own(), late.at()
 		requireRefusal(w.t, late.EnterDungeon(w.t.Context(), "Lions"), room.ErrFull)
 		requireRefusal(w.t, late.EnterDungeon(w.t.Context(), "x"), ErrName)
 		time.Sleep(2 * time.Second)
-		require.EqualValues(w.t, 1, late.view().Map.Zone)
+		require.Equal(w.t, []any{hero, seat}, []any{late.own(), late.at()}, "a refused journey changes nothing")
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 	"encoding/binary"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/troupe-go/troupe/examples/mmo/content"
@@ -32,6 +33,8 @@ const (
 	attackEvery = 450 * time.Millisecond
 	// townRadius is the distance from a town's center within which monsters do not attack.
 	townRadius = 120
+	// rareRespawn is the least Respawn of a rare monster, in seconds.
+	rareRespawn = 300
 )
 
 func (l *Line) inTown(c *Creature) bool {
@@ -39,19 +42,44 @@ func (l *Line) inTown(c *Creature) bool {
 	return distance(c.X(), c.Y(), town[0], town[1]) < townRadius
 }
 
+// populate creates the monsters of a zone that are neither alive nor waiting for their respawn.
 func (l *Line) populate(zone content.Zone) {
-	d := &l.Doc.Data
-	for _, s := range zone.Spawns {
-		for range s.Count {
-			l.spawn(s, zone.ID != Crypt)
+	d, homes := &l.Doc.Data, zone.Spawns
+	if zone.ID == l.content.home().ID {
+		homes = append(slices.Clip(homes), worldBossHome())
+	}
+	// The count by monster keeps a dead monster dead when an operator edits its home.
+	byHome, byMonster := map[content.Spawn]int{}, map[int32]int{}
+	miss := func(home content.Spawn, count int) {
+		byHome[home] += count
+		byMonster[home.Monster] += count
+	}
+	for _, m := range d.Monsters {
+		if m.Respawns {
+			miss(m.Home, -1)
 		}
 	}
-	switch zone.ID {
-	case l.content.home().ID:
-		l.spawn(worldBossHome(), true)
-	case Crypt:
-		d.Dungeon = Progress{Monsters: int32(len(d.Monsters))}
+	d.Respawns = slices.DeleteFunc(d.Respawns, func(r Respawn) bool { return r.Tick <= d.Tick })
+	for _, r := range d.Respawns {
+		miss(r.Home, -1)
 	}
+	for _, home := range homes {
+		miss(home, home.Count)
+	}
+	for _, home := range homes {
+		for byHome[home] > 0 && byMonster[home.Monster] > 0 && l.hosts(home.Monster) {
+			l.spawn(home, true)
+			miss(home, -1)
+		}
+	}
+}
+
+// hosts keeps a rare monster in the zone's first line, so that a player
+// cannot kill it once in each line.
+func (l *Line) hosts(monster int32) bool {
+	kind, _ := l.content.monster(monster)
+	isFirstLine := !strings.Contains(l.Ref().Name, "~")
+	return isFirstLine || kind.Respawn < rareRespawn
 }
 
 func (l *Line) spawn(home content.Spawn, respawns bool) {
@@ -66,17 +94,6 @@ func (l *Line) spawn(home content.Spawn, respawns bool) {
 		Pos: [2]float32{x, y}, HP: int32(kind.HP), MaxHP: int32(kind.HP),
 	}
 	l.Doc.Data.Monsters = append(l.Doc.Data.Monsters, m)
-}
-
-func (l *Line) respawn() {
-	d := &l.Doc.Data
-	isDue := func(r Respawn) bool { return r.Tick <= d.Tick }
-	for _, r := range d.Respawns {
-		if isDue(r) {
-			l.spawn(r.Home, true)
-		}
-	}
-	d.Respawns = slices.DeleteFunc(d.Respawns, isDue)
 }
 
 func somewhere(s content.Spawn) (x, y float32) {

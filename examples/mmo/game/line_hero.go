@@ -10,7 +10,7 @@ import (
 )
 
 // Body is the part of a character that a line owns during a stay. The ticket
-// brings it, and the result returns it (G7).
+// brings it, and the result returns it.
 type Body struct {
 	Zone   int64
 	X, Y   float32
@@ -50,6 +50,16 @@ type Hero struct {
 	stride stride    `orm:"-"`
 	told   time.Time `orm:"-"` // when the client was last sent its position
 	struck time.Time `orm:"-"`
+}
+
+// heroes omits those who have left. Rules.Result removes them from the state,
+// but does not run for a player who leaves a broken line.
+func (l *Line) heroes(yield func(*Hero) bool) {
+	for _, h := range l.Doc.Data.Heroes {
+		if h != nil && l.StatusAt(h.Seat) != room.Gone && !yield(h) {
+			return
+		}
+	}
 }
 
 func (l *Line) join(seat room.Seat, e room.Entrant[Ticket]) error {
@@ -94,15 +104,15 @@ func (l *Line) result(seat room.Seat) Prize {
 // Equip updates a hero's stats. Its player repeats the message, so a loss or a
 // crash only delays the change.
 func (l *Line) Equip(_ context.Context, player int64, stats Stats) error {
-	for _, h := range l.Doc.Data.Heroes {
-		if h != nil && h.ID == player {
+	for h := range l.heroes {
+		if h.ID == player {
 			h.apply(stats)
 		}
 	}
 	return nil
 }
 
-// apply is idempotent, so each potion heals once (G9).
+// apply is idempotent, so each potion heals once.
 func (h *Hero) apply(s Stats) {
 	if h.Level != 0 && s.Level > h.Level {
 		h.HP = s.MaxHP

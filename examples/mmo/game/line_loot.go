@@ -98,8 +98,8 @@ func (l *Line) taker(loot *Loot) *Hero {
 }
 
 func (l *Line) settle() {
-	for _, h := range l.Doc.Data.Heroes {
-		if h == nil || h.Gain.IsZero() {
+	for h := range l.heroes {
+		if h.Gain.IsZero() {
 			continue
 		}
 		err := l.Settle(h.Seat, Prize{Gain: h.Gain})

@@ -4,6 +4,9 @@ package game
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -36,15 +39,81 @@ func TestFullLineOpensAnother(t *testing.T) {
 		require.Len(t, first.sees(KindHero), 3)
 		require.Len(t, last.sees(KindHero), 1)
 
+		seat := last.own().Serial
 		requireRefusal(t, last.SwitchLine(ctx, lines[0].Key), room.ErrFull)
+		requireRefusal(t, last.SwitchLine(ctx, "1~3"), ErrNoLine)
 		require.NoError(t, first.SwitchLine(ctx, lines[1].Key))
 		time.Sleep(time.Second)
 		require.Equal(t, lines[1].Key, first.at().Room)
 		require.Equal(t, [2]float32{600, 600}, first.own().Pos)
-		require.True(t, last.at().Playing, "a refused player returns to a line")
+		require.Equal(t, []any{lines[1].Key, seat}, []any{last.at().Room, last.own().Serial}, "a refused player keeps its hero")
 
 		first.teleport(2, 600, 600)
 		requireRefusal(t, first.SwitchLine(ctx, lines[1].Key), ErrNoLine)
+	})
+}
+
+// rareTables have a slime in zone 2 that returns after ten minutes.
+var rareTables = map[string]string{
+	"Zones.csv":    rareZones,
+	"Monsters.csv": "ID,Name,HP,XP,Gold,Respawn\n1,Golden Slime,1,8,5000,600\n2,Wolf,1,1,0,\n",
+}
+
+const rareZones = "ID,Name,Town,East,West,Spawns[1].Monster,Spawns[1].Count,Spawns[1].X,Spawns[1].Y\n" +
+	"1,West,640|640,2,,,,,\n2,East,640|640,,1,1,1,200,200\n"
+
+func TestRareMonsterStaysDead(t *testing.T) {
+	testlevel.Landing(t, "three nodes for ten minutes")
+	inWorldWith(t, rareTables, func(w *drillWorld) {
+		t, ann := w.t, w.enterAt("Ann", 0, 2, 210, 200)
+		require.Len(t, ann.sees(KindFoe), 1)
+		ann.huntUntil(func() bool { return len(ann.sees(KindFoe)) == 0 })
+		require.NoError(t, ann.SwitchToOtherLine(t.Context()))
+		time.Sleep(2 * time.Second)
+		require.Equal(t, "2~2", ann.at().Room)
+		require.Empty(t, ann.lineState().Monsters, "another line has no second one")
+
+		require.NoError(t, ann.ReturnHome(t.Context()))
+		monsters := func() int32 {
+			zone, err := ZoneOf(w.anyNode(), 2).Status(t.Context())
+			require.NoError(t, err)
+			require.Len(t, zone.Lines, 2)
+			return zone.Monsters
+		}
+		time.Sleep(9 * time.Minute)
+		require.Zero(t, monsters())
+		time.Sleep(time.Minute)
+		require.EqualValues(t, 1, monsters())
+	})
+}
+
+func TestLineFollowsNewTables(t *testing.T) {
+	inWorldWith(t, rareTables, func(w *drillWorld) {
+		t, ann := w.t, w.enterAt("Ann", 0, 2, 210, 200)
+		ann.huntUntil(func() bool { return len(ann.sees(KindFoe)) == 0 })
+		apply := func(zones string) []*Monster {
+			require.NoError(t, os.WriteFile(filepath.Join(w.contentDir, "Zones.csv"), []byte(zones), 0o600))
+			w.RestartAll()
+			time.Sleep(10 * time.Second)
+			return ann.lineState().Monsters
+		}
+		require.Empty(t, apply(strings.Replace(rareZones, "1,1,200,200", "1,1,300,300", 1)), "a new home revives no monster")
+		require.Len(t, apply("ID,Name,Cap,Spawns[1].Monster,Spawns[1].Count\n1,West,,,\n2,East,7,2,3\n"), 3)
+		lines, err := ann.Lines(t.Context())
+		require.NoError(t, err)
+		require.EqualValues(t, 7, lines[0].MaxPlayers)
+	})
+}
+
+func TestReturnHomeLeadsToTheSquare(t *testing.T) {
+	inWorldWith(t, strawTables, func(w *drillWorld) {
+		ann := w.enterAt("Ann", 0, 1, 100, 100)
+		for zone := range int64(2) {
+			ann.teleport(1+zone, 100, 100)
+			require.NoError(w.t, ann.ReturnHome(w.t.Context()))
+			time.Sleep(time.Second)
+			require.Equal(w.t, []any{int64(1), [2]float32{640, 684}}, []any{ann.self().Zone, ann.own().Pos})
+		}
 	})
 }
 
@@ -112,6 +181,9 @@ func TestWolvesQuest(t *testing.T) {
 	inWorldWith(t, strawTables, func(w *drillWorld) {
 		const shield = 4
 		ann := w.enterAt("Ann", 0, 2, 200, 200)
+		ann.grant(shield, maxStack)
+		ann.grant(shield, maxStack)
+		ann.grant(shield, 1)
 		slay := func(wolves int32) {
 			w.spawn(2, wolf, wolves, 200, 200)
 			ann.huntUntil(func() bool { return len(ann.sees(KindFoe)) == 0 })
@@ -123,7 +195,7 @@ func TestWolvesQuest(t *testing.T) {
 		time.Sleep(5 * time.Second)
 		slay(4)
 		require.EqualValues(w.t, startGold+100, ann.self().Gold)
-		require.EqualValues(w.t, 1, count(ann.self().Bag, shield))
+		require.EqualValues(w.t, 2*maxStack+2, count(ann.self().Bag, shield), "gifts and rewards add to a full stack")
 	})
 }
 

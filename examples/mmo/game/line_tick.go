@@ -28,15 +28,14 @@ func (l *Line) tick() {
 
 func (l *Line) everySecond() {
 	d := &l.Doc.Data
-	if zone, ok := l.content.zone(d.Map.Zone); ok { // an operator may have applied other tables
-		d.Map = mapOf(zone)
+	if zone, ok := l.content.zone(d.Map.Zone); ok {
+		_ = l.follow(zone) // the tables' schema limits Cap
 	}
-	for _, h := range d.Heroes {
-		if h != nil && h.HP < h.MaxHP {
+	for h := range l.heroes {
+		if h.HP < h.MaxHP {
 			h.HP = min(h.HP+l.rest(h), h.MaxHP)
 		}
 	}
-	l.respawn()
 	for _, m := range d.Monsters {
 		if m.isBoss() {
 			l.showBoss(m)

@@ -49,15 +49,16 @@ type PlayerData struct {
 	Compensated int64 // the gold from all compensations
 
 	At     room.State `live:"owner"`
-	Line   string     // the line that has the Body, until its result arrives (G7)
+	Line   string     // the key of the line that the player has last entered
 	Party  string     `live:"owner"` // whose dungeon the player has last entered
 	Drunk  int64      // see Stats
 	Healed int64
 	Slain  []int32 // kills that the quests have not been told yet
 
-	Watching bool // the player is a spectator, and stays out of the world
+	_ struct{} `orm:"removed=Watching"`
 
-	Requests []int64 // the numbers of the last sales and letters, oldest first (G2)
+	Requests []int64 `troupe:"35"` // the numbers of the last sales and letters, oldest first (G2)
+	LineZone int64   `troupe:"36"` // the zone of Line. Zone follows with that line's result
 }
 
 // Player is a character. A client can call only its own Player, and the commands of its line.
@@ -66,8 +67,8 @@ type Player struct {
 	quests   flow.Runs[Player]
 	content  actorTables
 	ids      *troupe.IDSource
-	arrival  troupe.Timer
-	rankedXP int64 // the experience last sent to the rank list
+	channel  string // the zoneChannel that the client has joined
+	rankedXP int64  // the experience last sent to the rank list
 	counted  countedPlace
 	// offlineSince is the time since which the player has had no session.
 	offlineSince time.Time
@@ -111,9 +112,10 @@ func (p *Player) OnActivate(ctx context.Context) error {
 func (p *Player) options() room.Options[Ticket, Prize] {
 	d := &p.Doc.Data
 	return room.Options[Ticket, Prize]{
-		Ticket: p.ticket,
-		Enter:  p.enter,
-		Result: p.result,
+		Ticket:   p.ticket,
+		Enter:    p.enter,
+		Result:   p.result,
+		Location: p.location,
 		View: []live.Option{
 			live.On(&d.XP, p.deriveLevel), live.On(&d.Bag, p.sendStats),
 		},
@@ -182,9 +184,6 @@ func (p *Player) Session(ctx context.Context, e gate.SessionEvent) error {
 	if p.Client.Session() != before {
 		p.joinChannels()
 	}
-	if p.Client.Online() && !p.Doc.Data.At.Playing {
-		p.arriveAfter(0)
-	}
 	return nil
 }
 
@@ -192,10 +191,10 @@ func (p *Player) logOut(ctx context.Context) error {
 	p.closeTrade()
 	p.leaveChannels()
 	p.offlineSince = time.Now()
-	return p.leaveLine(ctx) // after an error, the seat ends with Rules.Grace
+	return p.Leave(ctx) // after an error, the seat ends with Rules.Grace
 }
 
-// Join puts the player into the world, also after WatchLine, and returns its state.
+// Join returns the player's state once it is in the world, also after WatchLine.
 //
 //troupe:client
 func (p *Player) Join(ctx context.Context) (Self, error) {
@@ -203,8 +202,13 @@ func (p *Player) Join(ctx context.Context) (Self, error) {
 		return Self{}, ErrNobody
 	}
 	p.offer()
-	p.Doc.Data.Watching = false
-	err := p.arrive(ctx)
+	if p.Doc.Data.At.Playing || p.Destination() != (room.Destination{}) {
+		return p.self(), nil
+	}
+	err := p.Travel(ctx, p.location(nil))
+	if err != nil {
+		err = p.Travel(ctx, p.location(err))
+	}
 	return p.self(), err
 }
 
@@ -218,7 +222,7 @@ func (p *Player) self() Self {
 	level, next := levelOf(d.XP)
 	return Self{
 		ID: p.ID(), Name: d.Name, Look: d.Look, Level: level, XP: d.XP, NextXP: next, Gold: d.Gold,
-		HP: d.HP, MaxHP: p.maxHP(), Zone: d.Zone, X: d.X, Y: d.Y, Guild: d.Guild, Bag: p.bag(), Node: p.Node().Name(),
+		HP: d.HP, MaxHP: p.maxHP(), Zone: p.zone(), X: d.X, Y: d.Y, Guild: d.Guild, Bag: p.bag(), Node: p.Node().Name(),
 	}
 }
 

@@ -27,7 +27,7 @@ func (p *Player) addGain(g Gain) {
 func (p *Player) announceItem(what string) { p.notice("You got: " + what) }
 
 // Use consumes one potion or other food. The change of the bag leads to
-// sendStats (G9).
+// sendStats.
 //
 //troupe:client
 //troupe:atomic

@@ -74,7 +74,7 @@ func (p *Player) pay(gold int64, item ItemID) {
 	d := &p.Doc.Data
 	d.book(gold, 0, 0)
 	if item != 0 {
-		d.book(0, int32(item), d.fitting(int32(item), 1))
+		d.book(0, int32(item), 1)
 	}
 }
 

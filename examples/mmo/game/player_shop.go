@@ -133,7 +133,7 @@ func (p *Player) Grant(ctx context.Context, gold int64, item, count int32) (int6
 	}
 	d.book(max(gold, -d.Gold), 0, 0)
 	if _, ok := p.content.Tables().Items[item]; ok && count > 0 {
-		d.book(0, item, d.fitting(item, count))
+		d.book(0, item, min(count, maxStack))
 	}
 	if err := p.Doc.Save(ctx); err != nil {
 		return 0, err

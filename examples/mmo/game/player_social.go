@@ -25,10 +25,10 @@ func guildChannel(guild string) string { return "guild:" + guild }
 
 // zoneChannel reaches all lines of the player's zone, or only its party in the dungeon.
 func (p *Player) zoneChannel() string {
-	if d := &p.Doc.Data; d.Zone == Crypt {
-		return "party:" + d.Party
+	if p.zone() == Crypt {
+		return "dungeon:" + p.Doc.Data.Line
 	}
-	return "zone:" + modeOf(p.Doc.Data.Zone)
+	return "zone:" + modeOf(p.zone())
 }
 
 // Say speaks on a channel. to is a name, for whispers only.
@@ -114,6 +114,12 @@ func (p *Player) channels() []string {
 func (p *Player) joinChannels() {
 	if p.Client.Session().IsZero() {
 		return
+	}
+	if c := p.zoneChannel(); c != p.channel {
+		if p.channel != "" {
+			p.leaveChannel(p.channel)
+		}
+		p.channel = c
 	}
 	for _, c := range p.channels() {
 		_ = ChatForName(p, c).SendJoin(c, p.ID(), p.Client.Session())

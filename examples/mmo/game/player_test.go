@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe/gate/room"
 )
 
 // TestMixed: ids from snowflakes differ in their high bits only, and still give
@@ -22,10 +23,11 @@ func TestMixed(t *testing.T) {
 }
 
 func TestEditOfCopiedFieldIsRefused(t *testing.T) {
-	online := PlayerData{Name: "Ann", Line: "a"}
-	require.ErrorContains(t, online.CheckEdit(&PlayerData{Name: "Zora", Line: "a"}), "login")
-	require.ErrorContains(t, online.CheckEdit(&PlayerData{Name: "Ann", Line: "a", Guild: "foo"}), "JoinGuild")
-	require.ErrorContains(t, online.CheckEdit(&PlayerData{Name: "Ann", Line: "a", Look: 3}), "after the logout")
+	playing := room.State{Playing: true}
+	online := PlayerData{Name: "Ann", At: playing}
+	require.ErrorContains(t, online.CheckEdit(&PlayerData{Name: "Zora", At: playing}), "login")
+	require.ErrorContains(t, online.CheckEdit(&PlayerData{Name: "Ann", At: playing, Guild: "foo"}), "JoinGuild")
+	require.ErrorContains(t, online.CheckEdit(&PlayerData{Name: "Ann", At: playing, Look: 3}), "after the logout")
 	offline := PlayerData{Name: "Ann"}
 	require.NoError(t, offline.CheckEdit(&PlayerData{Name: "Ann", Look: 3}))
 }

@@ -3,114 +3,87 @@
 package game
 
 import (
+	"cmp"
 	"context"
 	"slices"
-	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/room"
 )
 
-// retryArrival is the pause after a join has failed.
-const retryArrival = 500 * time.Millisecond
+// square is the Entrance in a zone's town.
+const square = "square"
 
-func (p *Player) ticket(string) Ticket {
+func (p *Player) ticket(mode string) Ticket {
 	d := &p.Doc.Data
-	body := Body{Zone: d.Zone, X: d.X, Y: d.Y, HP: d.HP, Healed: d.Healed}
+	body := d.body()
+	if zoneOf(mode) != body.Zone || p.Destination().Entrance == square {
+		zone, _ := p.content.zone(zoneOf(mode))
+		body.X, body.Y = zone.Square()
+	}
 	return Ticket{Name: d.Name, Look: d.Look, Body: body, Stats: p.stats()}
 }
 
-// enter is saved together with the seat. Exactly one final result follows.
+// enter leaves the body unchanged, because the line can still refuse the player.
 func (p *Player) enter(_ context.Context, e room.Entry) error {
-	p.Doc.Data.Line = e.Room.Name
+	p.Doc.Data.Line, p.Doc.Data.LineZone = e.Room.Name, zoneOf(e.Mode)
+	p.After(0, func(context.Context) { p.joinChannels() })
 	return nil
 }
 
 func (p *Player) result(_ context.Context, r room.Result[Prize]) error {
-	d := &p.Doc.Data
+	d, body := &p.Doc.Data, r.Value.Body
 	p.addGain(r.Value.Gain)
-	isLate := r.Room.Name != d.Line || d.At.Playing // see leaveLine
-	if r.Interim || isLate {
-		return nil
-	}
-	if body := r.Value.Body; body != nil { // nil after an abort
-		p.moveBody(body.Zone, body.X, body.Y)
+	if body != nil && !r.Late { // a settlement or an abort has no body
+		d.Zone, d.X, d.Y = body.Zone, body.X, body.Y
 		d.HP, d.Healed = body.HP, body.Healed
 	}
-	d.Line = ""
-	p.arriveAfter(0)
 	return nil
 }
 
-// arriveAfter calls arrive in a later turn, if the client is then connected.
-func (p *Player) arriveAfter(delay time.Duration) {
-	p.arrival.Stop()
-	p.arrival = p.After(delay, func(ctx context.Context) {
-		if !p.Client.Online() || p.Doc.Data.Watching {
-			return
-		}
-		if err := p.arrive(ctx); err != nil {
-			p.Logger().Info("mmo: arrival failed, retrying", "error", err)
-		}
-	})
-}
-
-// arrive seats the player in a line of its zone, unless a line has its body.
-func (p *Player) arrive(ctx context.Context) (err error) {
+func (p *Player) location(refusal error) room.Destination {
 	d := &p.Doc.Data
-	if d.Line != "" || d.Name == "" {
-		return nil
+	_, isZone := p.content.Tables().Zones[d.Zone]
+	switch {
+	case d.Name == "": // no character yet
+		return room.Destination{}
+	case isZone:
+		return anyLine(d.Zone)
+	case d.Zone == Crypt && d.Line != "" && refusal == nil:
+		return oneLine(d.Line, Crypt)
 	}
-	if _, ok := p.content.zone(d.Zone); !ok {
-		p.goHome()
-	}
-	if d.Zone == Crypt {
-		err = p.joinDungeon(ctx)
-	} else {
-		err = p.JoinOrOpen(ctx, KindLine, modeOf(d.Zone))
-	}
-	if err != nil {
-		p.arriveAfter(retryArrival)
-	}
-	p.joinChannels()
-	return err
+	return anyLine(p.content.home().ID)
 }
 
-// leaveLine takes the body back. A paused line sends its result only later, so
-// the body then stays as it was at the arrival.
-func (p *Player) leaveLine(ctx context.Context) error {
-	if err := p.Leave(ctx); err != nil {
-		return err
-	}
-	p.Doc.Data.Line, p.Doc.Data.Watching = "", false
-	p.arriveAfter(0) // in case the caller finds no other seat
-	return nil
+func anyLine(zone int64) room.Destination {
+	return room.Destination{Kind: KindLine, Mode: modeOf(zone)}
 }
 
-func (p *Player) moveBody(zone int64, x, y float32) {
+func oneLine(key string, zone int64) room.Destination {
+	return room.Destination{Kind: KindLine, Key: key, Mode: modeOf(zone)}
+}
+
+// zone returns the zone in which the player is, or in which its body is stored.
+func (p *Player) zone() int64 {
 	d := &p.Doc.Data
-	if zone != d.Zone || zone == Crypt {
-		p.leaveChannel(p.zoneChannel())
+	if d.At.Playing {
+		return cmp.Or(d.LineZone, d.Zone) // older documents have no LineZone
 	}
-	d.Zone, d.X, d.Y = zone, x, y
+	return d.Zone
 }
 
-func (p *Player) goHome() {
-	home := p.content.home()
-	x, y := home.Square()
-	p.moveBody(home.ID, x, y)
-}
-
-// ReturnHome takes the player to the first town, also from a dungeon or a
-// paused line.
+// ReturnHome takes the player to the first town, also from a dungeon or a paused line.
 //
 //troupe:client
 func (p *Player) ReturnHome(ctx context.Context) error {
-	if err := p.leaveLine(ctx); err != nil {
-		return err
+	home := anyLine(p.content.home().ID)
+	home.Entrance = square
+	if modeOf(p.zone()) == home.Mode { // Travel would keep the seat
+		if err := p.Leave(ctx); err != nil {
+			return err
+		}
 	}
-	p.goHome()
-	return p.arrive(ctx)
+	return p.Travel(ctx, home)
 }
 
 // Teleport lets a game master move a player.
@@ -120,22 +93,22 @@ func (p *Player) Teleport(ctx context.Context, zone int64, x, y float32) error {
 	if _, ok := p.content.Tables().Zones[zone]; !ok {
 		return ErrNotThere
 	}
-	wasPlaying := p.Doc.Data.At.Playing
-	if err := p.leaveLine(ctx); err != nil {
+	d, wasPlaying := &p.Doc.Data, p.Doc.Data.At.Playing
+	if err := p.Leave(ctx); err != nil {
 		return err
 	}
-	p.moveBody(zone, x, y)
+	d.Zone, d.X, d.Y = zone, x, y
 	if !wasPlaying {
 		return nil
 	}
-	return p.arrive(ctx)
+	return p.Travel(ctx, anyLine(zone))
 }
 
 // Lines returns the lines of the player's zone, the oldest first.
 //
 //troupe:client
 func (p *Player) Lines(ctx context.Context) ([]room.Listing, error) {
-	return linesOf(ctx, p, p.Doc.Data.Zone)
+	return linesOf(ctx, p, p.zone())
 }
 
 // SwitchLine moves the player to another line of its zone.
@@ -143,24 +116,21 @@ func (p *Player) Lines(ctx context.Context) ([]room.Listing, error) {
 //troupe:client
 //troupe:max 256
 func (p *Player) SwitchLine(ctx context.Context, key string) error {
-	if err := p.leaveFor(ctx, key); err != nil {
+	if err := p.checkLine(ctx, key); err != nil {
 		return err
 	}
-	return p.JoinRoom(ctx, troupe.Name(KindLine, key))
+	return p.Travel(ctx, oneLine(key, p.zone()))
 }
 
 // SwitchToOtherLine moves the player to any other line of its zone. It opens a line if no other has room.
 //
 //troupe:client
 func (p *Player) SwitchToOtherLine(ctx context.Context) error {
-	if p.Doc.Data.Zone == Crypt {
+	if _, isZone := p.content.Tables().Zones[p.zone()]; !isZone {
 		return ErrNoLine
 	}
 	p.SkipLastRoom()
-	if err := p.leaveLine(ctx); err != nil {
-		return err
-	}
-	return p.arrive(ctx)
+	return p.Travel(ctx, anyLine(p.zone()))
 }
 
 // WatchLine makes the player a spectator of a line of its zone, until Join.
@@ -168,27 +138,20 @@ func (p *Player) SwitchToOtherLine(ctx context.Context) error {
 //troupe:client
 //troupe:max 256
 func (p *Player) WatchLine(ctx context.Context, key string) error {
-	if err := p.leaveFor(ctx, key); err != nil {
+	if err := p.checkLine(ctx, key); err != nil {
 		return err
 	}
-	err := p.Spectate(ctx, troupe.Name(KindLine, key))
-	p.Doc.Data.Watching = err == nil
-	return err
+	if err := p.Leave(ctx); err != nil {
+		return err
+	}
+	return p.Spectate(ctx, troupe.Name(KindLine, key))
 }
 
-// leaveFor checks a client's key, which must not lead to another zone.
-func (p *Player) leaveFor(ctx context.Context, key string) error {
-	zone := p.Doc.Data.Zone
-	lines, err := linesOf(ctx, p, zone)
-	if err != nil {
-		return err
-	}
+// checkLine keeps a client's key from opening a line, or from naming one of another zone.
+func (p *Player) checkLine(ctx context.Context, key string) error {
+	lines, err := p.Lines(ctx)
 	hasKey := func(line room.Listing) bool { return line.Key == key }
-	if !slices.ContainsFunc(lines, hasKey) {
-		return ErrNoLine
-	}
-	err = p.leaveLine(ctx)
-	if err == nil && p.Doc.Data.Zone != zone { // it has just crossed a border
+	if err == nil && !slices.ContainsFunc(lines, hasKey) {
 		return ErrNoLine
 	}
 	return err
@@ -198,6 +161,6 @@ func (p *Player) leaveFor(ctx context.Context, key string) error {
 //
 //troupe:client
 func (p *Player) Where(context.Context) (Place, error) {
-	zone, _ := p.content.zone(p.Doc.Data.Zone)
+	zone, _ := p.content.zone(p.zone())
 	return Place{PlayerNode: p.Node().Name(), Zone: zone.ID, ZoneName: zone.Name}, nil
 }

@@ -51,7 +51,7 @@ type Stack struct {
 	Count int32
 }
 
-// Self is the state of a player that its own client receives. During a stay in a line, HP, X and Y are those of the arrival.
+// Self is the state of a player that its own client receives. During a stay in a line, HP, X and Y are those before that stay.
 type Self struct {
 	ID     int64
 	Name   string

@@ -122,7 +122,7 @@ func (p *drillPlayer) own() Creature {
 }
 
 // sees returns the creatures of one kind that the client sees, by serial.
-func (p *drillPlayer) sees(kind uint8) map[int32]Creature {
+func (p *drillPlayer) sees(kind CreatureKind) map[int32]Creature {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	seen := map[int32]Creature{}
@@ -135,7 +135,7 @@ func (p *drillPlayer) sees(kind uint8) map[int32]Creature {
 }
 
 // nearest returns the nearest visible creature of a kind.
-func (p *drillPlayer) nearest(kind uint8) (best Creature, found bool) {
+func (p *drillPlayer) nearest(kind CreatureKind) (best Creature, found bool) {
 	own := p.own()
 	for _, c := range p.sees(kind) {
 		if !found || c.far(&own) < best.far(&own) {

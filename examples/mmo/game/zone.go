@@ -69,7 +69,7 @@ func (z *Zone) Status(ctx context.Context) (ZoneStatus, error) {
 }
 
 // Spawn lets a game master create monsters in each line of the zone. It returns the number of those lines,
-// which is 0 if the zone has had no player for keepEmpty.
+// which is 0 until a player has entered the zone.
 //
 //troupe:system
 func (z *Zone) Spawn(ctx context.Context, monster, count int32, x, y float32) (int32, error) {

@@ -87,7 +87,7 @@ func (r PlayerClient) SendEnterDungeon(party string) error {
 
 // Join calls the handler Player.Join and waits for its reply.
 //
-// Join puts the player into the world, also after WatchLine, and returns its state.
+// Join returns the player's state once it is in the world, also after WatchLine.
 func (r PlayerClient) Join(ctx context.Context) (Self, error) {
 	reply, err := client.Invoke(ctx, r.session, r.route, 3, wire.AppendEmpty, playerJoinParseReply, wire.Empty{})
 	return reply.R0, err
@@ -114,7 +114,7 @@ func (r PlayerClient) SendSheet() error {
 // Use calls the handler Player.Use and waits for its reply.
 //
 // Use consumes one potion or other food. The change of the bag leads to
-// sendStats (G9).
+// sendStats.
 func (r PlayerClient) Use(ctx context.Context, item int32) error {
 	_, err := client.Invoke(ctx, r.session, r.route, 19, playerUseAppendArgs, wire.ParseEmpty, playerUseArgs{Item: item})
 	return err
@@ -395,8 +395,7 @@ func (r PlayerClient) SendCancelTrade(trade int64) error {
 
 // ReturnHome calls the handler Player.ReturnHome and waits for its reply.
 //
-// ReturnHome takes the player to the first town, also from a dungeon or a
-// paused line.
+// ReturnHome takes the player to the first town, also from a dungeon or a paused line.
 func (r PlayerClient) ReturnHome(ctx context.Context) error {
 	_, err := client.Invoke(ctx, r.session, r.route, 47, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
@@ -476,7 +475,7 @@ func (r PlayerClient) SendWhere() error {
 //
 // Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
 // Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
-// If a match has just been found, Leave fails with matchmaking.ErrMatched.
+// While the client is connected, Leave also cancels a journey. If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r PlayerClient) Leave(ctx context.Context) error {
 	_, err := client.Invoke(ctx, r.session, r.route, 51, wire.AppendEmpty, wire.ParseEmpty, wire.Empty{})
 	return err
@@ -911,6 +910,13 @@ type PlayerDataState struct {
 
 // LiveView returns the number that identifies the view.
 func (*PlayerDataState) LiveView() int32 { return 1 }
+
+// The values of the server's type CreatureKind.
+const (
+	KindHero = 1
+	KindFoe  = 2
+	KindLoot = 3
+)
 
 // The values of the server's type Seat.
 const (

@@ -186,7 +186,7 @@ export class PlayerClient {
     this.caller.send(45, encodePlayerEnterDungeonArgs({ party }), this.route);
   }
 
-  /** Join puts the player into the world, also after WatchLine, and returns its state. */
+  /** Join returns the player's state once it is in the world, also after WatchLine. */
   async join(): Promise<Self> {
     const reply = await this.caller.call(3, encodePlayerJoinArgs({}), this.route);
     return decodePlayerJoinReply(reply).r0;
@@ -209,7 +209,7 @@ export class PlayerClient {
   }
 
   /** Use consumes one potion or other food. The change of the bag leads to
-   * sendStats (G9). */
+   * sendStats. */
   async use(item: number): Promise<void> {
     const reply = await this.caller.call(19, encodePlayerUseArgs({ item }), this.route);
     decodePlayerUseReply(reply);
@@ -448,8 +448,7 @@ export class PlayerClient {
     this.caller.send(39, encodePlayerCancelTradeArgs({ trade }), this.route);
   }
 
-  /** ReturnHome takes the player to the first town, also from a dungeon or a
-   * paused line. */
+  /** ReturnHome takes the player to the first town, also from a dungeon or a paused line. */
   async returnHome(): Promise<void> {
     const reply = await this.caller.call(47, encodePlayerReturnHomeArgs({}), this.route);
     decodePlayerReturnHomeReply(reply);
@@ -517,7 +516,7 @@ export class PlayerClient {
 
   /** Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
    * Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
-   * If a match has just been found, Leave fails with matchmaking.ErrMatched. */
+   * While the client is connected, Leave also cancels a journey. If a match has just been found, Leave fails with matchmaking.ErrMatched. */
   async leave(): Promise<void> {
     const reply = await this.caller.call(51, encodePlayerLeaveArgs({}), this.route);
     decodePlayerLeaveReply(reply);
@@ -3624,6 +3623,12 @@ export class PlayerDataView extends View<PlayerDataState> {
     super(1, { struct: [[3, "gold", "int64"], [4, "xp", "int64"], [5, "hp", "int"], [9, "bag", { map: ["int", "int"] }], [14, "guild", "string"], [18, "level", "int"], [19, "nextXp", "int64"], [20, "maxHp", "int"], [22, "tasks", { list: { struct: [[1, "deed", "string"], [2, "text", "string"], [3, "done", "bool"]] }, length: 0 }], [23, "trade", { struct: [[1, "id", "int64"], [2, "partner", "int64"], [3, "partnerName", "string"], [4, "revision", "int"], [5, "give", { struct: [[1, "gold", "int64"], [2, "items", { list: { struct: [[1, "item", "int"], [2, "count", "int"]] }, length: 0 }]] }], [6, "get", { struct: [[1, "gold", "int64"], [2, "items", { list: { struct: [[1, "item", "int"], [2, "count", "int"]] }, length: 0 }]] }], [7, "confirmed", "bool"], [8, "partnerConfirmed", "bool"]] }], [24, "trades", "int64"], [28, "at", { struct: [[1, "searching", "bool"], [2, "expired", "bool"], [3, "kind", "string"], [4, "room", "string"], [5, "seat", "int"], [6, "playing", "bool"], [7, "party", { struct: [[1, "code", "string"], [2, "members", { list: { struct: [[1, "id", "int"], [2, "name", "string"], [3, "self", "bool"], [4, "present", "bool"], [5, "busy", "bool"]] }, length: 0 }]] }], [8, "code", "string"], [9, "paused", "bool"], [10, "owed", "int64"]] }], [30, "party", "string"]] });
   }
 }
+
+export const CreatureKind = {
+  KindHero: 1,
+  KindFoe: 2,
+  KindLoot: 3,
+} as const;
 
 export const Seat = {
   Spectator: -1,
