@@ -58,16 +58,6 @@ type Progress struct {
 	Cleared         bool
 }
 
-func (l *Line) openDungeon(zone content.Zone) {
-	for _, home := range zone.Spawns {
-		for range home.Count {
-			l.spawn(home, false)
-		}
-	}
-	l.Doc.Data.Dungeon.Monsters = int32(len(l.Doc.Data.Monsters))
-	l.SetKeepEmpty(keepEmpty)
-}
-
 func (l *Line) advanceDungeon() {
 	progress := &l.Doc.Data.Dungeon
 	progress.Slain++
@@ -127,12 +117,9 @@ func (p *Party) OnActivate(ctx context.Context) error { return p.Doc.Load(ctx, p
 // Dungeon returns the key of the present run. If that key is ended, the next
 // run begins.
 func (p *Party) Dungeon(ctx context.Context, ended string) (string, error) {
-	if ended == p.key() {
-		p.Doc.Data.Run++
+	d, prefix := &p.Doc.Data, "crypt-"+p.Ref().Name+"-"
+	if ended == fmt.Sprint(prefix, d.Run) {
+		d.Run++
 	}
-	return p.key(), p.Doc.Save(ctx)
-}
-
-func (p *Party) key() string {
-	return fmt.Sprint("crypt-", p.Ref().Name, "-", p.Doc.Data.Run)
+	return fmt.Sprint(prefix, d.Run), p.Doc.Save(ctx)
 }

@@ -70,14 +70,13 @@ const (
 
 // places is room.Config.Places.
 func places(node *troupe.Node, kind, name string) (lines int) {
-	c, ok := troupe.Service[*content.Content](node)
-	if !ok || kind != KindLine {
-		return 0
+	if c, ok := troupe.Service[*content.Content](node); ok && kind == KindLine {
+		zone, exists := c.Tables().Zones[zoneOf(name)]
+		if exists && modeOf(zone.ID) == name {
+			return maxLines
+		}
 	}
-	if _, exists := c.Tables().Zones[zoneOf(name)]; !exists {
-		return 0
-	}
-	return maxLines
+	return 0
 }
 
 // OnActivate continues the saved line.
@@ -170,33 +169,33 @@ func (l *Line) camera(troupe.Ref) (x, y float32) {
 // modeOf returns the mode of a zone's lines.
 func modeOf(zone int64) string { return strconv.FormatInt(zone, 10) }
 
-// zoneOf is the inverse of modeOf. It returns 0 for any other text.
 func zoneOf(mode string) int64 {
-	if zone, err := strconv.ParseInt(mode, 10, 64); err == nil && modeOf(zone) == mode {
-		return zone
-	}
-	return 0
+	zone, _ := strconv.ParseInt(mode, 10, 64) // 0 is no zone
+	return zone
 }
 
 func (l *Line) open(_ context.Context, o room.Opening[Ticket]) error {
-	l.Doc.Data.Map.Zone, l.size = zoneOf(o.Mode), 0
-	zone, ok := l.content.zone(l.Doc.Data.Map.Zone)
+	d := &l.Doc.Data
+	d.Map.Zone, l.size = zoneOf(o.Mode), 0
+	err := l.followTables()
+	opened := time.Now().UTC().Format("2006-01-02 15:04:05.000")
+	l.SetLabel(opened + " " + d.Map.Name) // the time orders the lines
+	if d.Map.Zone == Crypt {
+		d.Dungeon.Monsters = int32(len(d.Monsters))
+		l.SetKeepEmpty(keepEmpty)
+	}
+	return err
+}
+
+// followTables applies the zone's row. A place opens only once, so the tick repeats it.
+func (l *Line) followTables() error {
+	d := &l.Doc.Data
+	zone, ok := l.content.zone(d.Map.Zone)
 	if !ok {
 		return ErrNotThere
 	}
-	if zone.ID == Crypt {
-		l.openDungeon(zone)
-	}
-	opened := time.Now().UTC().Format("2006-01-02 15:04:05.000")
-	l.SetLabel(opened + " " + zone.Name) // the time orders the lines
-	return l.follow(zone)
-}
-
-// follow applies the zone's row. A place opens only once, so the tick repeats
-// this for the tables that an operator has applied since.
-func (l *Line) follow(zone content.Zone) error {
-	l.Doc.Data.Map = mapOf(zone)
-	if zone.ID != Crypt {
+	d.Map = mapOf(zone)
+	if d.Dungeon.Monsters == 0 { // a dungeon gets its monsters once
 		l.populate(zone)
 	}
 	if size := cmp.Or(zone.Cap, defaultCap); size != l.size {

@@ -33,7 +33,7 @@ const (
 	attackEvery = 450 * time.Millisecond
 	// townRadius is the distance from a town's center within which monsters do not attack.
 	townRadius = 120
-	// rareRespawn is the least Respawn of a rare monster, in seconds.
+	// rareRespawn is the least Respawn of a rare monster, in seconds. Only a zone's first line has such a monster.
 	rareRespawn = 300
 )
 
@@ -63,23 +63,18 @@ func (l *Line) populate(zone content.Zone) {
 	for _, r := range d.Respawns {
 		miss(r.Home, -1)
 	}
+	isFirstLine := !strings.Contains(l.Ref().Name, "~")
 	for _, home := range homes {
-		miss(home, home.Count)
+		if kind, _ := l.content.monster(home.Monster); isFirstLine || kind.Respawn < rareRespawn {
+			miss(home, home.Count)
+		}
 	}
 	for _, home := range homes {
-		for byHome[home] > 0 && byMonster[home.Monster] > 0 && l.hosts(home.Monster) {
-			l.spawn(home, true)
+		for byHome[home] > 0 && byMonster[home.Monster] > 0 {
+			l.spawn(home, zone.ID != Crypt)
 			miss(home, -1)
 		}
 	}
-}
-
-// hosts keeps a rare monster in the zone's first line, so that a player
-// cannot kill it once in each line.
-func (l *Line) hosts(monster int32) bool {
-	kind, _ := l.content.monster(monster)
-	isFirstLine := !strings.Contains(l.Ref().Name, "~")
-	return isFirstLine || kind.Respawn < rareRespawn
 }
 
 func (l *Line) spawn(home content.Spawn, respawns bool) {

@@ -3,6 +3,7 @@
 package game
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -89,14 +90,9 @@ func (l *Line) result(seat room.Seat) Prize {
 	d := &l.Doc.Data
 	h := d.Heroes[seat]
 	d.Heroes[seat] = nil
-	body := Body{
-		Zone: d.Map.Zone, X: h.X(), Y: h.Y(), HP: h.HP, Healed: h.Healed,
-	}
-	switch {
-	case d.Dungeon.Cleared:
-		body.Zone = 0 // no zone, so the hero goes home
-	case h.Destination != 0:
-		body.Zone = h.Destination
+	body := Body{X: h.X(), Y: h.Y(), HP: h.HP, Healed: h.Healed}
+	if !d.Dungeon.Cleared { // or else the hero has no zone, and goes home
+		body.Zone = cmp.Or(h.Destination, d.Map.Zone)
 	}
 	return Prize{Gain: h.Gain, Body: &body}
 }

@@ -28,13 +28,9 @@ func (l *Line) tick() {
 
 func (l *Line) everySecond() {
 	d := &l.Doc.Data
-	if zone, ok := l.content.zone(d.Map.Zone); ok {
-		_ = l.follow(zone) // the tables' schema limits Cap
-	}
+	_ = l.followTables() // a zone without a row keeps its last one
 	for h := range l.heroes {
-		if h.HP < h.MaxHP {
-			h.HP = min(h.HP+l.rest(h), h.MaxHP)
-		}
+		h.HP = min(h.HP+l.rest(h), h.MaxHP)
 	}
 	for _, m := range d.Monsters {
 		if m.isBoss() {

@@ -179,19 +179,15 @@ func (p *Player) Session(ctx context.Context, e gate.SessionEvent) error {
 		return err
 	}
 	if p.Client.Ended(p, e) {
-		return p.logOut(ctx)
+		p.closeTrade()
+		p.leaveChannels()
+		p.offlineSince = time.Now()
+		return p.Leave(ctx) // after an error, the seat ends with Rules.Grace
 	}
 	if p.Client.Session() != before {
 		p.joinChannels()
 	}
 	return nil
-}
-
-func (p *Player) logOut(ctx context.Context) error {
-	p.closeTrade()
-	p.leaveChannels()
-	p.offlineSince = time.Now()
-	return p.Leave(ctx) // after an error, the seat ends with Rules.Grace
 }
 
 // Join returns the player's state once it is in the world, also after WatchLine.
