@@ -216,8 +216,11 @@ func TestAuctionHouse(t *testing.T) {
 			require.True(t, time.Now().Before(deadline), "%d lots have not ended", w.openLots())
 		}
 		time.Sleep(20 * time.Second)
+		players := w.store.Documents("player") // each Read of this store scans the table
 		for id := int64(1); id <= sellers; id++ {
-			require.Equal(t, Bag{"gold": 1000 - buyout(id) + buyout(next(id)), "ore": 3, "ore2": 1}, w.bag(next(id)), "player %d", next(id))
+			var buyer struct{ Bag Bag }
+			require.NoError(t, json.Unmarshal([]byte(players[fmt.Sprint("player/", next(id))]), &buyer))
+			require.Equal(t, Bag{"gold": 1000 - buyout(id) + buyout(next(id)), "ore": 3, "ore2": 1}, buyer.Bag, "player %d", next(id))
 		}
 	})
 }
