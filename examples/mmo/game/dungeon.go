@@ -27,6 +27,8 @@ const (
 	maxParty = 5
 	// lootingTime is how long a cleared dungeon stays open.
 	lootingTime = 30 * time.Second
+	// keepEmpty is how long a dungeon waits for its party.
+	keepEmpty = 5 * time.Minute
 )
 
 func crypt() content.Zone {
@@ -75,40 +77,27 @@ func (p *Player) EnterDungeon(ctx context.Context, party string) error {
 	if err != nil {
 		return err
 	}
-	if err := p.leaveLine(ctx); err != nil {
-		return err
-	}
-	p.moveBody(Crypt, 0, 0)
-	p.Doc.Data.Party = fold(party)
-	return p.arrive(ctx)
-}
-
-// joinDungeon seats the player at the entrance of its party's present run.
-func (p *Player) joinDungeon(ctx context.Context) error {
-	d := &p.Doc.Data
-	d.X, d.Y = crypt().Square()
-	key, err := p.joinRun(ctx, "")
+	key, err := p.enterRun(ctx, fold(party), "")
 	if errors.Is(err, room.ErrNoRoom) { // that run has ended
-		_, err = p.joinRun(ctx, key)
+		_, err = p.enterRun(ctx, fold(party), key)
 	}
-	if errors.Is(err, room.ErrFull) {
-		p.goHome()
+	if err == nil {
+		p.Doc.Data.Party = fold(party)
 	}
 	return err
 }
 
-func (p *Player) joinRun(ctx context.Context, ended string) (string, error) {
-	key, err := PartyNamed(p, p.Doc.Data.Party).Dungeon(ctx, ended)
+func (p *Player) enterRun(ctx context.Context, party, ended string) (
+	key string, err error,
+) {
+	key, err = PartyNamed(p, party).Dungeon(ctx, ended)
 	if err != nil {
 		return "", err
 	}
-	line := troupe.Name(KindLine, key)
-	// Open does nothing if the room has opened before. JoinRoom does nothing
-	// if Open has seated the player.
-	if err := room.Open(ctx, p, line, modeOf(Crypt), p.Ref()); err != nil {
-		return key, err
-	}
-	return key, p.JoinRoom(ctx, line)
+	return key, p.Travel(ctx, room.Destination{
+		Kind: KindLine, Key: key, Mode: modeOf(Crypt), Open: true,
+		Entrance: square,
+	})
 }
 
 // PartyData is the persistent state of a party.
@@ -128,12 +117,9 @@ func (p *Party) OnActivate(ctx context.Context) error { return p.Doc.Load(ctx, p
 // Dungeon returns the key of the present run. If that key is ended, the next
 // run begins.
 func (p *Party) Dungeon(ctx context.Context, ended string) (string, error) {
-	if ended == p.key() {
-		p.Doc.Data.Run++
+	d, prefix := &p.Doc.Data, "crypt-"+p.Ref().Name+"-"
+	if ended == fmt.Sprint(prefix, d.Run) {
+		d.Run++
 	}
-	return p.key(), p.Doc.Save(ctx)
-}
-
-func (p *Party) key() string {
-	return fmt.Sprint("crypt-", p.Ref().Name, "-", p.Doc.Data.Run)
+	return fmt.Sprint(prefix, d.Run), p.Doc.Save(ctx)
 }

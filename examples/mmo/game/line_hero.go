@@ -3,6 +3,7 @@
 package game
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -10,7 +11,7 @@ import (
 )
 
 // Body is the part of a character that a line owns during a stay. The ticket
-// brings it, and the result returns it (G7).
+// brings it, and the result returns it.
 type Body struct {
 	Zone   int64
 	X, Y   float32
@@ -52,6 +53,16 @@ type Hero struct {
 	struck time.Time `orm:"-"`
 }
 
+// heroes omits those who have left. Rules.Result removes them from the state,
+// but does not run for a player who leaves a broken line.
+func (l *Line) heroes(yield func(*Hero) bool) {
+	for _, h := range l.Doc.Data.Heroes {
+		if h != nil && l.StatusAt(h.Seat) != room.Gone && !yield(h) {
+			return
+		}
+	}
+}
+
 func (l *Line) join(seat room.Seat, e room.Entrant[Ticket]) error {
 	d, body := &l.Doc.Data, e.Ticket.Body
 	h := &Hero{Healed: body.Healed, stride: newStride()}
@@ -79,14 +90,9 @@ func (l *Line) result(seat room.Seat) Prize {
 	d := &l.Doc.Data
 	h := d.Heroes[seat]
 	d.Heroes[seat] = nil
-	body := Body{
-		Zone: d.Map.Zone, X: h.X(), Y: h.Y(), HP: h.HP, Healed: h.Healed,
-	}
-	switch {
-	case d.Dungeon.Cleared:
-		body.Zone = 0 // no zone, so the hero goes home
-	case h.Destination != 0:
-		body.Zone = h.Destination
+	body := Body{X: h.X(), Y: h.Y(), HP: h.HP, Healed: h.Healed}
+	if !d.Dungeon.Cleared { // or else the hero has no zone, and goes home
+		body.Zone = cmp.Or(h.Destination, d.Map.Zone)
 	}
 	return Prize{Gain: h.Gain, Body: &body}
 }
@@ -94,15 +100,15 @@ func (l *Line) result(seat room.Seat) Prize {
 // Equip updates a hero's stats. Its player repeats the message, so a loss or a
 // crash only delays the change.
 func (l *Line) Equip(_ context.Context, player int64, stats Stats) error {
-	for _, h := range l.Doc.Data.Heroes {
-		if h != nil && h.ID == player {
+	for h := range l.heroes {
+		if h.ID == player {
 			h.apply(stats)
 		}
 	}
 	return nil
 }
 
-// apply is idempotent, so each potion heals once (G9).
+// apply is idempotent, so each potion heals once.
 func (h *Hero) apply(s Stats) {
 	if h.Level != 0 && s.Level > h.Level {
 		h.HP = s.MaxHP
