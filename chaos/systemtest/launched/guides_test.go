@@ -44,7 +44,9 @@ var otherGames = map[string][]string{
 	},
 	"a quiz":       {"rooms/lobby"},
 	"an arena":     {"rooms/events", "rooms/prediction", "rooms/real-time"},
-	"examples/mmo": {"world/"},
+	"examples/mmo": {"world/crowds", "world/loot", "world/maps"},
+
+	"examples/room/lasting": {"world/lasting"},
 }
 
 var (
