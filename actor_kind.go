@@ -300,7 +300,6 @@ func newKindOf(n *Node, k Kind) (*kind, error) {
 		}
 	}
 	kd.byNumber[takeMethod.Number] = takeMethod.untyped()
-	kd.byNumber[takePartitionMethod.Number] = takePartitionMethod.untyped()
 	kd.byNumber[visitAllMethod.Number] = visitAllMethod.untyped()
 	kd.isLibrary = isLibraryActor(k.typ.Elem())
 	kd.documents = docfield.Of(k.typ)

@@ -31,7 +31,6 @@ const (
 	topicHandOverNumber = -3
 	txProbeNumber       = -4
 	visitNumber         = -5
-	takePartitionNumber = -7
 	visitAllNumber      = -9
 	eraseNumber         = -10
 	pinNumber           = -11

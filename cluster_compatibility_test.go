@@ -23,7 +23,6 @@ func TestReservedMethodNumbers(t *testing.T) {
 		-3:    topicHandOverMethod.Number,
 		-4:    txProbeMethod.Number,
 		-5:    visitMethod.Number,
-		-7:    takePartitionMethod.Number,
 		-9:    visitAllMethod.Number,
 		-10:   eraseNumber,
 	} {

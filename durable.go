@@ -46,7 +46,7 @@ var (
 //
 // Used by packages mq and orm for durable messages; applications do not need it.
 type Mark struct {
-	// Era increases when the broker has lost its data and restarts its numbering.
+	// Era identifies the numbering. It increases when messages move to a new queue.
 	Era uint64 `troupe:"1"`
 	Seq uint64 `troupe:"2"`
 }
@@ -88,22 +88,23 @@ type Letter struct {
 }
 
 // Carrier is a message broker. It moves durable messages from the documents of their senders to
-// their receivers, and delivers them with DeliverLetters. Give one to each node with Provide,
-// as type Carrier. Package mq has an implementation, and troupetest has one in memory.
+// their receivers, and delivers them with DeliverLetters. Packages mq and troupetest give one to each node.
 //
 // Used by packages mq and orm for durable messages; applications do not need it.
 type Carrier interface {
-	// Carry stores messages of one sender, in order. They are already committed in the sender's
-	// documents. last is the offset of the sender's last stored message according to those
-	// documents. It may be stale: a response was lost, the sender crashed, or this call arrives
-	// late from a sender that has a successor. So Carry must append only if the sender's last
-	// stored message is at last. If it is elsewhere, the messages up to its number are already
-	// stored.
+	// Carry stores messages of one sender, in order. They are already committed in the sender's documents, and
+	// may be stored already: a response was lost, the sender has crashed, or this call comes from a
+	// sender that has a successor. Carry stores no message twice.
 	//
-	// Carry returns the number and offset of the sender's last stored message. That may be a
-	// successor's message, after all of those given. It returns them also with an error, which
-	// makes the sender retry later. Carry blocks. Calls for one activation do not overlap.
-	Carry(ctx context.Context, from Ref, last Mark, letters []Letter) (number uint64, at Mark, err error)
+	// It returns the number up to which all of the messages are stored, or 0. It does so also with an error,
+	// which makes the sender retry later. Carry blocks. Calls for one activation do not overlap.
+	Carry(ctx context.Context, from Ref, letters []Letter) (number uint64, err error)
+	// Expect reports that an actor has ended, and that its documents need an empty delivery at a time.
+	// It does not block.
+	Expect(due time.Time)
+	// Holds reports whether the broker may still deliver a stored message to an actor, also as a
+	// repetition. It blocks.
+	Holds(ctx context.Context, to Ref) (bool, error)
 }
 
 // Arrival is a durable message as its receiver gets it.
@@ -117,14 +118,14 @@ type Arrival struct {
 	Args   []byte `troupe:"4"`
 	// JSON reports that Args is a JSON object with one member per parameter name.
 	JSON bool `troupe:"5"`
-	// Skip reports that the message was dead-lettered. Only the offset advances.
+	// Skip marks a reminder of an actor that was deleted since. Only the offset advances.
 	Skip bool `troupe:"6"`
 	// Self reports that the receiver sent the message to itself, as a reminder.
 	Self bool `troupe:"7"`
 	// Trace is Letter.Trace.
 	Trace string `troupe:"8"`
-	// Partitions is 0 if At is an offset in the broker's main stream. Otherwise At is an offset in the
-	// receiver's partition, which is one of so many. It is the same for all arrivals of a batch.
+	// Partitions is 0, except for a message that was imported from a partition of a NATS queue. At is then
+	// an offset in that partition, which was one of so many.
 	Partitions uint32 `troupe:"9"`
 }
 
@@ -307,23 +308,19 @@ func postboxOf(c *cell) Postbox {
 //
 // Used by packages mq and orm for durable messages; applications do not need it.
 func DeliverLetters(ctx context.Context, from Caller, to Ref, letters []Arrival) (Taken, error) {
-	m := takeMethod
-	if len(letters) > 0 && letters[0].Partitions != 0 {
-		m = takePartitionMethod
-	}
 	h := HandleOf(from, to)
 	if cut := h.opened().kind.firstCreating(letters); cut > 0 {
-		taken, err := Invoke(ctx, h, m, takeArgs{letters[:cut]})
+		taken, err := Invoke(ctx, h, takeMethod, takeArgs{letters[:cut]})
 		if err != nil || taken.Failed != "" {
 			return taken, err
 		}
-		rest, err := Invoke(ctx, h, m, takeArgs{letters[cut:]})
+		rest, err := Invoke(ctx, h, takeMethod, takeArgs{letters[cut:]})
 		if rest.Done.Less(taken.Done) {
 			rest.Done = taken.Done
 		}
 		return rest, err
 	}
-	return Invoke(ctx, h, m, takeArgs{letters})
+	return Invoke(ctx, h, takeMethod, takeArgs{letters})
 }
 
 type takeArgs struct {
@@ -333,12 +330,6 @@ type takeArgs struct {
 // takeMethod is a handler that every kind has.
 var takeMethod = &Method[takeArgs, Taken]{
 	Name: "durable", Number: takeNumber,
-	Invoke: takeIn,
-}
-
-// takePartitionMethod is takeMethod for the messages of a partition.
-var takePartitionMethod = &Method[takeArgs, Taken]{
-	Name: "durable", Number: takePartitionNumber,
 	Invoke: takeIn,
 }
 
@@ -381,11 +372,7 @@ func RunAtomicOrDurable(ctx context.Context, actor ActorHolder, handler func(ctx
 
 // isTakingLetters reports whether t, which may be nil, runs takeIn.
 func isTakingLetters(t *runner) bool {
-	if t == nil || t.at == nil {
-		return false
-	}
-	number := t.at.m.Info().Number
-	return number == takeNumber || number == takePartitionNumber
+	return t != nil && t.at != nil && t.at.m.Info().Number == takeNumber
 }
 
 // refuseDurable is the result of a delivery to an actor without an outbox. It counts as a failed
@@ -417,7 +404,7 @@ func Hopeless(err error) bool { return errors.Is(err, errHopeless) }
 // open runs the handler of a durable message.
 func (k *kind) open(ctx context.Context, self any, a *Arrival) error {
 	if a.Skip {
-		return k.skipDeadLetter(ctx, self, a)
+		return nil
 	}
 	m, ok := k.byName[a.Method]
 	if !ok {

@@ -604,7 +604,7 @@ type tapped struct {
 }
 
 func (m *tapped) invoke(ctx context.Context, self any, e *envelope, room *scratch) (reply pointer, err error) {
-	if m.erased == takeMethod.untyped() || m.erased == takePartitionMethod.untyped() {
+	if m.erased == takeMethod.untyped() {
 		return m.invokeDurable(ctx, self, e, room)
 	}
 	now := time.Now()

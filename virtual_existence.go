@@ -47,8 +47,6 @@ func wakeupFor(c *cell, e *envelope) *wakeup.Visit {
 		why = wakeup.Job
 	case &takeMethod.core:
 		why, letters = wakeup.Queue, argsOf(takeMethod, e).Letters
-	case &takePartitionMethod.core:
-		why, letters = wakeup.Queue, argsOf(takePartitionMethod, e).Letters
 	case &topicControlMethod.core:
 		why = wakeup.Move
 		if c.extra().restarts.count > 0 {
@@ -199,15 +197,6 @@ func RunIfStored(ctx context.Context, actor ActorHolder, handler, fallback func(
 	x := c.extra()
 	defer x.uncommitted.Store(x.uncommitted.Swap(uint32(byFallback) + uint32(bounces)))
 	return fallback(ctx)
-}
-
-// skipDeadLetter keeps the receipt of a dead letter from creating an actor that its handler would not have created.
-func (k *kind) skipDeadLetter(ctx context.Context, self any, a *Arrival) error {
-	if !k.needsStored(a.Method) {
-		return nil
-	}
-	nothing := func(context.Context) error { return nil }
-	return RunIfStored(ctx, self.(ActorHolder), nothing, nothing)
 }
 
 // needsStored reports whether the kind has a handler of that name which never creates its receiver.

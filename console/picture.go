@@ -7,7 +7,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
-	"github.com/troupe-go/troupe/internal/postman"
+	"github.com/troupe-go/troupe/internal/queue"
 )
 
 // Cluster is a snapshot of all nodes that responded. It is the response to GET api/cluster.
@@ -83,7 +83,7 @@ type Node struct {
 }
 
 // QueueProblem is mq.Problem: the effect of a fault, its cause and its remedy.
-type QueueProblem = postman.Problem
+type QueueProblem = queue.Problem
 
 // InDoubt summarizes troupe.TransactionStats.InDoubt.
 type InDoubt struct {

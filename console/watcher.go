@@ -16,7 +16,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/internal/cputime"
-	"github.com/troupe-go/troupe/internal/postman"
+	"github.com/troupe-go/troupe/internal/queue"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -281,8 +281,8 @@ func (w *watcher) picture(history bool) Node {
 	if n.Busy == nil {
 		n.Busy = []Busy{}
 	}
-	if queue, ok := troupe.Service[postman.Reporter](w.node); ok {
-		n.Queue = queue.Problems()
+	if q, ok := troupe.Service[*queue.Queue](w.node); ok {
+		n.Queue = q.Problems()
 	}
 	if desk := admin.Of(w.node); desk != nil {
 		n.Reported = desk.Findings()

@@ -4,15 +4,17 @@ package mq
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"sync"
 	"time"
 
-	"github.com/nats-io/nats.go"
-	"github.com/nats-io/nats.go/jetstream"
-
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/backoff"
+	"github.com/troupe-go/troupe/internal/queue"
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 // As returns a context for sending durable messages from outside of actors, such as the prize that
@@ -39,10 +41,7 @@ type outside struct {
 	sent sync.Map
 }
 
-var (
-	errLater    = errors.New("only actors can send for later")
-	errNilQueue = fmt.Errorf("%w: the *Queue is nil: the server has no mq.Part, or it runs in troupetest, whose Cluster.Queue replaces it", ErrConfig)
-)
+var errLater = errors.New("only actors can send for later")
 
 // Post implements troupe.Postbox. Unlike an actor's outbox, it blocks until the
 // message is stored.
@@ -56,32 +55,37 @@ func (o *outside) Post(l troupe.Letter) error {
 	if o.role == "" || o.id == "" {
 		return fmt.Errorf("%w: As needs a role and an id", ErrConfig)
 	}
-	o.q.hasPrograms.Store(true)
-	o.q.awaitStart(o.ctx)
-	s, err := o.q.openForSenders(o.ctx, mainStream)
-	if err != nil {
-		return err
+	hash := sha256.Sum256(fmt.Appendf(nil, "%q %q %v %s %x", o.role, o.id, l.To, l.Method, l.Args))
+	m := queue.Message{
+		To: l.To, Origin: fmt.Sprintf("%.200s/@%.200s", o.role, o.id), Method: l.Method, Args: l.Args, Trace: l.Trace,
+		ID: hex.EncodeToString(hash[:16]),
 	}
-	if err := s.checkMessage(l.To, l.Method, len(l.Args)); err != nil {
+	if err := o.q.broker.Check(&m); err != nil {
 		return fmt.Errorf("%w: %w", troupe.ErrBadArguments, err)
 	}
-	ctx, cancel := context.WithTimeout(o.ctx, 2*o.q.cfg.requestTimeout)
-	defer cancel()
-	id := digest(fmt.Sprintf("%q %q %v %s %x", o.role, o.id, l.To, l.Method, l.Args))
-	m := &nats.Msg{Subject: messageSubject(s.name, label(o.role)+".@"+label(o.id), l.To, l.Method), Data: l.Args, Header: nats.Header{}}
-	setTrace(m.Header, l.Trace)
-	ack, err := s.js.PublishMsg(ctx, m, jetstream.WithMsgID(id))
-	if err != nil {
-		return o.q.sendFailed(o.ctx, s, err)
-	}
-	if err := s.awaitBackup(o.ctx, ack.Sequence); err != nil {
+	if err := o.submit(m); err != nil {
 		return err
 	}
-	if _, again := o.sent.LoadOrStore(id, nil); again {
+	if _, again := o.sent.LoadOrStore(m.ID, nil); again {
 		return fmt.Errorf("%w: an equal message was sent with this context of As, and only one is stored; "+
 			"give each an id of its own, or call As again for a repetition", troupe.ErrBadArguments)
 	}
 	return nil
+}
+
+// submitTime is how long a send waits for the queue. That covers the move of a partition in a deploy.
+const submitTime = 5 * time.Second
+
+// submit stores a message. The message's ID makes it safe to repeat the request.
+func (o *outside) submit(m queue.Message) error {
+	ctx, cancel := context.WithTimeout(o.ctx, submitTime)
+	defer cancel()
+	for pauses := (backoff.Backoff{Min: 20 * time.Millisecond, Max: time.Second}); ; {
+		err := o.q.broker.Submit(ctx, m)
+		if !errors.Is(err, ErrNotReady) || errors.Is(err, troupe.ErrStopped) || !sleep.For(ctx, pauses.Next()) {
+			return err
+		}
+	}
 }
 
 // Withdraw implements troupe.Postbox.

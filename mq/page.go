@@ -3,7 +3,6 @@
 package mq
 
 import (
-	"cmp"
 	"context"
 	"embed"
 	"errors"
@@ -19,46 +18,6 @@ import (
 //go:embed page
 var pageFiles embed.FS
 
-// Overview is the state of the queue, as its page shows it.
-type Overview struct {
-	Status
-	// Ready reports that the servers are available.
-	Ready bool `json:"ready"`
-	// Trouble is why the queue is not ready, or why a part of the overview is missing.
-	Trouble string `json:"trouble,omitempty"`
-	// Servers are the servers that store the messages.
-	Servers []Server `json:"servers"`
-	// Partial reports that Waiting is only a lower bound, because a reader is missing or has not caught up.
-	Partial bool `json:"partial,omitempty"`
-	// Dead is the number of dead letters. It is unknown unless Ready is set.
-	Dead uint64 `json:"dead"`
-	// Partitions is the number of partitions.
-	Partitions int `json:"partitions"`
-}
-
-// nodeStatus is a node's response to the query "queue".
-type nodeStatus struct {
-	Status
-	Readers int  `json:"readers"`
-	Partial bool `json:"partial,omitempty"`
-}
-
-// isCatchingUp reports whether a reader of this node may not know all of its pending messages.
-func (q *Queue) isCatchingUp() bool {
-	for _, r := range q.readings() {
-		d := r.current()
-		if !d.isUpToDate() {
-			return true
-		}
-		select {
-		case <-d.indexed:
-		default:
-			return true
-		}
-	}
-	return false
-}
-
 // maxShown bounds the lists of the page.
 const maxShown = 100
 
@@ -70,12 +29,6 @@ const maxShown = 100
 // GET overview needs the permission admin.Look, and GET dead needs admin.Read. POST again and POST
 // away, with the dead letter's number and a reason, need admin.Change.
 func Handler(q *Queue) http.Handler {
-	if d := admin.Of(q.node); d != nil {
-		d.Answer("queue", func(ctx context.Context, _ admin.Question) (any, error) {
-			isPartial := q.isCatchingUp()
-			return nodeStatus{q.Status(ctx), len(q.readings()), isPartial}, nil
-		})
-	}
 	mux := http.NewServeMux()
 	files, _ := fs.Sub(pageFiles, "page") // the folder is there, or this does not compile
 	mux.Handle("GET /", http.FileServerFS(files))
@@ -86,7 +39,7 @@ func Handler(q *Queue) http.Handler {
 	return admin.Guarded{Handler: mux}
 }
 
-var errNoAdmin = errors.New("this node has no admin server, which checks permissions and asks the other nodes; call admin.Join")
+var errNoAdmin = errors.New("this node has no admin server, which checks permissions; call admin.Join")
 
 // withAdmin refuses requests on a node without an admin server.
 func (q *Queue) withAdmin(serve http.HandlerFunc) http.HandlerFunc {
@@ -97,58 +50,6 @@ func (q *Queue) withAdmin(serve http.HandlerFunc) http.HandlerFunc {
 		}
 		serve(w, r)
 	}
-}
-
-// localOverview returns the overview with the status of this node's readers
-// only.
-func (q *Queue) localOverview(ctx context.Context) Overview {
-	var o Overview
-	s, err := q.open(ctx)
-	if err == nil {
-		info, infoErr := s.dead.Info(ctx)
-		if err = infoErr; err == nil {
-			o.Ready, o.Dead = true, info.State.Msgs
-			o.Servers, err = q.Servers(ctx)
-		}
-	}
-	if err != nil {
-		o.Trouble = err.Error()
-	}
-	o.Partial = q.isCatchingUp()
-	o.Status, o.Partitions = q.Status(ctx), q.view.known().count()
-	return o
-}
-
-// overview adds up the nodes that have readers.
-func (q *Queue) overview(ctx context.Context) Overview {
-	o := q.localOverview(ctx)
-	missing := len(q.view.known().partitions())
-	if o.Reader != "" && len(q.readings()) == missing {
-		return o
-	}
-	d := admin.Of(q.node)
-	if d == nil {
-		o.Trouble, o.Partial = cmp.Or(o.Trouble, errNoAdmin.Error()), true
-		return o
-	}
-	o.Status = Status{}
-	answers, err := d.AskAll(ctx, "queue", nil)
-	for _, a := range answers {
-		var there nodeStatus
-		if a.Read(&there) == nil && there.Reader != "" {
-			o.add(there.Status)
-			missing -= there.Readers
-			o.Partial = o.Partial || there.Partial
-		}
-	}
-	o.Partial = o.Partial || missing > 0
-	if o.Trouble == "" && missing > 0 {
-		o.Trouble = fmt.Sprintf("no node reports a running reader for %d of the streams; nodes that did not respond: %q", missing, admin.Silent(answers))
-		if err != nil {
-			o.Trouble = err.Error()
-		}
-	}
-	return o
 }
 
 // serveDead lists dead letters, from a number on.

@@ -186,7 +186,6 @@ func (db *DB) try(jobs []*job, timeout time.Duration) (err error) {
 	defer cancel()
 	start := time.Now()
 	outcomes, err := db.store.Save(ctx, groups)
-	db.quiet.writes.Add(1)
 	if err == nil && len(outcomes) != len(jobs) {
 		err = fmt.Errorf("orm: store returned %d outcomes for %d groups", len(outcomes), len(jobs))
 	}

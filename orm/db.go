@@ -90,7 +90,8 @@ type DB struct {
 	behind  atomic.Bool // the oldest unsaved change is over MaxUnsavedAge
 
 	owner *identityStore
-	quiet quietOutboxes
+	// foreignTables maps the name of a table whose type only other nodes have to its *Table.
+	foreignTables syncmap.Map
 
 	// allowsDrafts is set by private.AllowDrafts.
 	allowsDrafts bool

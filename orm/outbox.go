@@ -10,7 +10,6 @@ import (
 	"unsafe"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/internal/private"
 )
 
 // Outbox is a transactional outbox. To let an actor send and receive durable messages, add a field
@@ -33,12 +32,12 @@ type Outbox struct {
 	// permanently.
 	Sent   uint64
 	SentAt int64
-	// Last is the broker offset of the last message that the broker has confirmed.
+	// Last is a part of the stored format. It is not used.
 	Last troupe.Mark
 	// In is the broker offset of the last message that the actor has processed.
 	In troupe.Mark
-	// InPartition is In for the messages that came through a partition of the broker, and Partitions is
-	// how many partitions there were. Neither is stored before the first such message.
+	// InPartition is In for the messages from the partitions of a NATS queue, and Partitions is how
+	// many partitions there were. Neither is stored before the first such message.
 	Partitions  uint32      `orm:"omitzero"`
 	InPartition troupe.Mark `orm:"omitzero"`
 	// Out holds the messages that the broker has not confirmed. Reminders that are not due yet have
@@ -50,10 +49,8 @@ type Outbox struct {
 	Jobs Receipts `orm:"omitzero"`
 }
 
-// isNew reports whether a message is beyond the processed offset of its stream.
-// A message with a higher partition count is always new: the broker switches to
-// more partitions only after the actor has processed its messages in the old
-// ones.
+// isNew reports whether a message is beyond the processed offset. An imported message with a higher
+// partition count is always new, because it follows all messages of the earlier partitions.
 func (o *Outbox) isNew(l *troupe.Arrival) bool {
 	switch l.Partitions {
 	case 0:
@@ -85,8 +82,8 @@ const (
 	MaxReminderBytes = 128 << 10
 )
 
-// dueAfter is how long a sender has to forward a message before DB.Due reports
-// the sender.
+// dueAfter is how long a sender has to forward a message before DB.Due reports the sender. While an outbox has
+// a numbered message, its Due is at most dueAfter later than the message's At. SendersUntil relies on that.
 const dueAfter = 3 * time.Second
 
 // dueTime is a distinct type so that Type.outbox can find the Outbox among the
@@ -117,25 +114,16 @@ func (t *Type) hasOutbox() bool {
 // Message brokers use it, and activate the actors with troupe.DeliverLetters. It reads only the
 // database, and blocks.
 func (db *DB) Due(ctx context.Context, t time.Time, limit int) ([]troupe.Ref, error) {
-	return db.dueAmong(ctx, t, limit, func(troupe.Ref) bool { return true }, false)
-}
-
-// dueAmong is Due for the actors that match. It also reads the due rows of the others. A caller
-// that polls skips quiet tables (see isQuiet) and failed shards.
-func (db *DB) dueAmong(ctx context.Context, t time.Time, limit int, match func(troupe.Ref) bool, polls bool) ([]troupe.Ref, error) {
-	if polls {
-		ctx = private.AllowPartial(ctx)
-	}
 	var refs []troupe.Ref
 	for _, typ := range db.types {
 		_, column, ok := typ.outbox()
-		if !ok || polls && db.isQuiet(ctx, typ.table, column, t) {
+		if !ok {
 			continue
 		}
 		found := 0
 		// Rows of actors that ended with their node stay due. They must not hide the others.
-		err := db.scan(ctx, typ, dueQuery(column, t.UnixMicro(), limit), func(row *Row) bool {
-			if ref, ok := db.RefOf(row.Key); ok && ref.Node == "" && match(ref) {
+		err := db.scan(ctx, typ, dueQuery(column, 1, t.UnixMicro(), limit), func(row *Row) bool {
+			if ref, ok := db.RefOf(row.Key); ok && ref.Node == "" {
 				refs, found = append(refs, ref), found+1
 			}
 			return found < limit
@@ -147,40 +135,16 @@ func (db *DB) dueAmong(ctx context.Context, t time.Time, limit int, match func(t
 	return refs, nil
 }
 
-// dueQuery selects the outboxes that are due before a time in microseconds since 1970, oldest first.
-func dueQuery(column string, before int64, limit int) Query {
+// dueQuery selects the outboxes that are due from one time until before another, oldest first. Both are in
+// microseconds since 1970.
+func dueQuery(column string, from, before int64, limit int) Query {
 	return Query{OrderBy: column, Limit: limit, Where: []Condition{
-		{Column: column, Op: Gt, Value: int64(0)}, {Column: column, Op: Lt, Value: before},
+		{Column: column, Op: Ge, Value: from}, {Column: column, Op: Lt, Value: before},
 	}}
 }
 
-// eachSender implements private.DB.
-func (db *DB) eachSender(ctx context.Context, visit func(from troupe.Ref, last troupe.Mark, sentAt int64)) error {
-	for _, typ := range db.types {
-		if !typ.hasOutbox() {
-			continue
-		}
-		err := db.scan(ctx, typ, Query{Limit: countPage}, func(row *Row) bool {
-			doc := reflect.New(typ.goType).UnsafePointer()
-			from, isActor := db.RefOf(row.Key)
-			if _, err := typ.decode(row.Schema, row.Data, doc); err != nil || !isActor {
-				return true
-			}
-			box := typ.outboxAt(doc)
-			if waiting, _ := usageOf(box.Out); box.Sent > uint64(waiting.count) {
-				visit(from, box.Last, box.SentAt)
-			}
-			return true
-		})
-		if err != nil {
-			return fmt.Errorf("outboxes of %s: %w", typ.name, err)
-		}
-	}
-	return nil
-}
-
-// StoredOutbox returns the saved outbox of an actor, or false if there is none. Message brokers use
-// it to check whether a sender has a record of a message. It reads only the database, and blocks.
+// StoredOutbox returns the saved outbox of an actor, or false if there is none. It reads only the
+// database, and blocks.
 func (db *DB) StoredOutbox(ctx context.Context, ref troupe.Ref) (Outbox, bool, error) {
 	key, err := db.keyOf(ref)
 	if err != nil {

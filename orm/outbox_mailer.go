@@ -5,7 +5,7 @@
 //
 // A message is added to the document's Outbox, and is saved atomically with the
 // actor's state. After the save has committed, the outbox relay forwards it to
-// the message broker (M1 in package mq). A later save removes it. If the node
+// the message broker (Q1). A later save removes it. If the node
 // crashes in between, DB.Due finds the sender, whose next activation forwards
 // the message again. A reminder waits in the outbox without a sequence number
 // until it is due.
@@ -37,8 +37,8 @@ type mailer struct {
 	timer  *time.Timer // fires at the next reminder; nil if none is scheduled
 	packed uint64      // sequence number of the last message that was included in a write
 	// keepUntil is when the row of a deleted document is due for removal, in microseconds since 1970.
-	// Until then the queue may redeliver a message, deliver a reminder, or compare a sent message with the
-	// outbox. The queue confirms the removal by waking the actor without messages. 0: nothing is expected.
+	// Until then a repeated message or a reminder may be on its way. The queue then wakes the actor, which
+	// asks whether the queue still holds such a message. 0: nothing is expected.
 	keepUntil int64
 	// inFallback is true while the actor responds to a message that must not create it; see existing.go.
 	inFallback bool
@@ -74,7 +74,7 @@ func (u *unit) openOutbox(b *binding) error {
 	m := &mailer{unit: u, doc: b, field: (*Outbox)(unsafe.Add(b.live, offset))}
 	m.box = *m.field
 	m.packed = m.box.Sent
-	m.relay.init(u, m.settle, m.box.Last)
+	m.relay.init(u, m.settle)
 	u.mail = m
 	if m.box.Deleted && len(m.box.Out) == 0 {
 		m.keepUntil = int64(m.box.Due)
@@ -100,6 +100,9 @@ func (u *unit) Postbox() troupe.Postbox {
 func (m *mailer) Post(l troupe.Letter) error {
 	if m.relay.carrier == nil {
 		return fmt.Errorf("%w: the node has no troupe.Carrier: add mq.Part to server.Config.Parts; without package server, use mq.Join, or troupetest.Queue in tests, before Start", ErrConfig)
+	}
+	if db, _ := serviceOf(m.unit.owner); db != m.unit.db {
+		return fmt.Errorf("%w: the outbox is not in the queue's database: load its document from the *orm.DB that the node provides", ErrConfig)
 	}
 	if !l.To.IsZero() {
 		if _, err := m.unit.db.keyOf(l.To); err != nil {
@@ -201,7 +204,7 @@ func (m *mailer) Take(ctx context.Context, letters []troupe.Arrival, handle func
 	var taken troupe.Taken
 	if len(letters) == 0 { // the queue has woken the actor for its overdue messages
 		if m.box.Deleted && m.keepUntil <= m.unit.clock().Due().UnixMicro() {
-			m.keepUntil = 0
+			m.endRetention(ctx)
 		}
 		return taken, m.unit.save(ctx) // waiting for it slows down the queue's sweep
 	}
@@ -223,6 +226,18 @@ func (m *mailer) Take(ctx context.Context, letters []troupe.Arrival, handle func
 		return troupe.Taken{}, err
 	}
 	return taken, nil
+}
+
+// endRetention lets the row of a deleted document go, unless the queue may repeat a message that only the
+// outbox can recognize.
+func (m *mailer) endRetention(ctx context.Context) {
+	m.keepUntil = 0
+	if m.relay.carrier == nil {
+		return
+	}
+	if holds, err := m.relay.carrier.Holds(ctx, m.unit.owner.Ref()); holds || err != nil {
+		m.expectDelivery()
+	}
 }
 
 // handle processes one message. It advances the offset first, so that a commit inside the handler
@@ -380,10 +395,9 @@ func (m *mailer) tidy() {
 	if m.unit.tx != nil {
 		return // a rollback could not undo it
 	}
-	number, at := m.relay.progress()
+	number := m.relay.progress()
 	stored := func(l troupe.Letter) bool { return l.Number != 0 && l.Number <= number }
 	if slices.ContainsFunc(m.box.Out, stored) {
-		m.box.Last = at
 		m.expectDelivery()
 		var rest []troupe.Letter // a new slice, because a baseline may have the old one
 		var freed usage
@@ -455,7 +469,7 @@ func (m *mailer) remove() {
 }
 
 // pack records the messages that j contains. They are forwarded when j has
-// committed (M1).
+// committed (Q1).
 func (m *mailer) pack(j *job) {
 	if m.box.Sent == m.relay.queued() {
 		return
@@ -482,4 +496,7 @@ func (m *mailer) leave(ctx context.Context) error {
 func (m *mailer) close() {
 	m.setReminderTimer(0)
 	m.relay.end()
+	if m.box.Due != 0 && m.relay.carrier != nil {
+		m.relay.carrier.Expect(time.UnixMicro(int64(m.box.Due)))
+	}
 }

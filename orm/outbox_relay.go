@@ -25,9 +25,8 @@ type outboxRelay struct {
 
 	mu      sync.Mutex
 	letters []troupe.Letter
-	last    uint64      // sequence number of the last message that was added
-	stored  uint64      // sequence number of the last message that the broker has stored
-	at      troupe.Mark // broker offset of that message
+	last    uint64 // sequence number of the last message that was added
+	stored  uint64 // sequence number of the last message that the broker has stored
 	idle    chan struct{}
 	failing bool
 	ended   bool
@@ -42,8 +41,8 @@ const (
 	leaveWait = time.Second
 )
 
-func (c *outboxRelay) init(u *unit, settled func(context.Context), last troupe.Mark) {
-	c.db, c.owner, c.settled, c.at = u.db, u.owner, settled, last
+func (c *outboxRelay) init(u *unit, settled func(context.Context)) {
+	c.db, c.owner, c.settled = u.db, u.owner, settled
 	if caller, ok := u.owner.(troupe.Caller); ok {
 		c.carrier, _ = troupe.Service[troupe.Carrier](caller)
 	}
@@ -56,12 +55,11 @@ func (c *outboxRelay) queued() uint64 {
 	return c.last
 }
 
-// progress returns the sequence number and offset of the last message that the
-// broker has stored.
-func (c *outboxRelay) progress() (uint64, troupe.Mark) {
+// progress returns the sequence number of the last message that the broker has stored.
+func (c *outboxRelay) progress() uint64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.stored, c.at
+	return c.stored
 }
 
 // add queues saved messages for forwarding. It skips those that were added
@@ -96,12 +94,12 @@ func (c *outboxRelay) run() {
 	defer c.db.done.Done()
 	from, pauses := c.owner.Ref(), backoff.Backoff{Min: carryMin, Max: carryMax}
 	for {
-		letters, last := c.next()
+		letters := c.next()
 		if letters == nil {
 			return
 		}
-		number, at, err := c.carrier.Carry(c.db.ctx, from, last, letters)
-		if c.note(number, at, err) {
+		number, err := c.carrier.Carry(c.db.ctx, from, letters)
+		if c.note(number, err) {
 			_ = c.owner.Do(c.settled) // if the owner has ended, DB.Due finds the messages, and the broker deduplicates them
 			pauses.Reset()
 			if err == nil {
@@ -114,31 +112,30 @@ func (c *outboxRelay) run() {
 	}
 }
 
-// next returns the messages to forward, and the offset of the message before
-// them. If it returns nil, run must end. After the owner has ended, failed
-// messages are not retried here: the next activation forwards them.
-func (c *outboxRelay) next() ([]troupe.Letter, troupe.Mark) {
+// next returns the messages to forward. If it returns nil, run must end. After the owner has ended,
+// failed messages are not retried here: the next activation forwards them.
+func (c *outboxRelay) next() []troupe.Letter {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	leftToSuccessor := c.ended && c.failing
 	if len(c.letters) == 0 || leftToSuccessor {
 		close(c.idle)
 		c.idle = nil
-		return nil, c.at
+		return nil
 	}
-	return c.letters, c.at
+	return c.letters
 }
 
 // note records the broker's response, and reports whether the broker has stored
 // more messages.
-func (c *outboxRelay) note(number uint64, at troupe.Mark, err error) bool {
+func (c *outboxRelay) note(number uint64, err error) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.failing = err != nil
 	if number <= c.stored {
 		return false
 	}
-	c.stored, c.at = number, at
+	c.stored = number
 	for len(c.letters) > 0 && c.letters[0].Number <= number {
 		c.letters = c.letters[1:]
 	}
@@ -167,7 +164,7 @@ func (c *outboxRelay) await(ctx context.Context) {
 func (c *outboxRelay) forget() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.last, c.stored, c.at = 0, 0, troupe.Mark{}
+	c.last, c.stored = 0, 0
 }
 
 // end stops the retries of failed attempts.

@@ -5,7 +5,6 @@ package orm
 import (
 	"context"
 	"reflect"
-	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/private"
@@ -35,14 +34,6 @@ func (p privateDB) Reserve(ctx context.Context) context.Context { return p.db.ow
 
 func (p privateDB) Count(ctx context.Context, table *Table, where []Condition) (int64, error) {
 	return p.db.countRows(ctx, table, where)
-}
-
-func (p privateDB) DueAmong(ctx context.Context, t time.Time, limit int, match func(troupe.Ref) bool) ([]troupe.Ref, error) {
-	return p.db.dueAmong(ctx, t, limit, match, true)
-}
-
-func (p privateDB) EachSender(ctx context.Context, visit func(from troupe.Ref, last troupe.Mark, sentAt int64)) error {
-	return p.db.eachSender(ctx, visit)
 }
 
 func (p privateDB) Journal() private.Journal[Table, Row] {

@@ -211,7 +211,6 @@ func (db *DB) tryTransactions(q *txQueue, batch []*txJob) ([]Outcome, error) {
 	defer cancel()
 	start := time.Now()
 	outcomes, err := db.store.Save(ctx, groups)
-	db.quiet.writes.Add(1)
 	if err != nil {
 		return nil, fmt.Errorf("write to the database: %w", err)
 	}

@@ -11,32 +11,26 @@ import (
 	"strings"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/queue"
 	"github.com/troupe-go/troupe/internal/undelivered"
 	"github.com/troupe-go/troupe/orm"
 )
 
-// queueReader is shared by the queue's part.
-type queueReader interface {
-	// ReadQueued adds the messages that wait in the queue. found is false if the database has no copy of them.
-	ReadQueued(ctx context.Context, store orm.Store, tally *undelivered.Tally) (found bool, err error)
-}
-
 type messageCheck struct {
-	tally      *undelivered.Tally
-	queue      queueReader // nil without a queue
-	queueFound bool
+	tally *undelivered.Tally
+	queue queue.Reader // nil without a queue
 }
 
 func (s *Server) newMessageCheck(kinds []troupe.KindInfo, formerKinds map[string]string) *messageCheck {
-	queue, _ := Shared[queueReader](s)
-	return &messageCheck{tally: undelivered.NewTally(kinds, formerKinds), queue: queue}
+	reader, _ := Shared[queue.Reader](s)
+	return &messageCheck{tally: undelivered.NewTally(kinds, formerKinds), queue: reader}
 }
 
-func (c *messageCheck) readQueue(ctx context.Context, store orm.Store) (err error) {
-	if c.queue != nil {
-		c.queueFound, err = c.queue.ReadQueued(ctx, store, c.tally)
+func (c *messageCheck) readQueue(ctx context.Context, store orm.Store) error {
+	if c.queue == nil {
+		return nil
 	}
-	return err
+	return c.queue(ctx, store, c.tally.AddQueued)
 }
 
 // print returns the number of handlers with messages that would fail.
@@ -58,9 +52,6 @@ func (c *messageCheck) print(out io.Writer) (problems int64) {
 			problems++
 			fmt.Fprintf(out, "    %d would fail\n    cause: %s\n    for example: %s\n", h.Failing, printable(h.Cause.Error()), printable(strings.Join(h.Examples, ", ")))
 		}
-	}
-	if c.queue != nil && !c.queueFound {
-		fmt.Fprintln(out, "  Messages in the queue are not counted, because this database has no copy of them. The queue page shows whether any wait.")
 	}
 	return problems
 }

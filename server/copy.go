@@ -5,14 +5,12 @@
 package server
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"flag"
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"strings"
 	"time"
 
@@ -20,34 +18,17 @@ import (
 	"github.com/troupe-go/troupe/internal/dbcopy"
 	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/internal/readonly"
-	"github.com/troupe-go/troupe/orm"
 )
-
-// queueMover is shared by the queue's part.
-type queueMover interface {
-	// MoveQueue makes the pending messages of a standalone server available with the store to, which has the rows of
-	// from. It can be repeated. note is for the operator, or empty.
-	MoveQueue(ctx context.Context, from, to orm.Store, documents orm.Config) (note string, err error)
-}
 
 func (c *Config) copyCommand(*flag.FlagSet) commands.Func {
 	return func(ctx context.Context, env commands.Env, args []string) error {
-		cfg, from, to := *c, args[0], args[1]
-		isDefaultFile := filepath.Base(from) == cmp.Or(c.Name, defaultName)+".db" && !strings.Contains(from, "://")
-		if isDefaultFile { // the queue's files are beside it
-			cfg.DataDir = cmp.Or(c.DataDir, filepath.Dir(from))
-		}
-		return cfg.withStopped(ctx, func(s *Server) error { return s.copyDatabase(ctx, env.Out, from, to) })
+		return c.withStopped(ctx, func(s *Server) error { return s.copyDatabase(ctx, env.Out, args[0], args[1]) })
 	}
 }
 
 func (s *Server) copyDatabase(ctx context.Context, out io.Writer, from, to string) error {
 	if from == to || isSameFile(strings.TrimPrefix(from, "sqlite://"), to) {
 		return badConfig("the source and the target are the same database")
-	}
-	documents, err := s.dbConfig()
-	if err != nil {
-		return err
 	}
 	source, err := s.openSource(ctx, from)
 	if err != nil {
@@ -64,25 +45,15 @@ func (s *Server) copyDatabase(ctx context.Context, out io.Writer, from, to strin
 	}
 	fmt.Fprintf(out, "Copying %s to %s. After an interruption, run this command again.\n", source.Name(), target.Name())
 	progress := copyProgress{to: out, shown: time.Now()}
-	var queueNote string
 	job := dbcopy.Job{Source: source, Target: target, Progress: progress.update}
 	job.Abandoned = func(earlier string) {
 		fmt.Fprintf(out, "This ends the interrupted copy to %s. No server starts on that database; drop its tables, or delete its file.\n", earlier)
-	}
-	job.Finish = func(ctx context.Context, owner identity.Record) (err error) {
-		if queue, ok := Shared[queueMover](s); ok && owner.ID == "" { // a cluster's queue stays with its voters
-			queueNote, err = queue.MoveQueue(ctx, source.Store(), target.Store(), documents)
-		}
-		return err
 	}
 	owner, err := job.Run(ctx)
 	if err != nil {
 		return err
 	}
 	fmt.Fprintf(out, "\nThe copy is complete and verified. The source keeps its data, but no server starts on it.\n%s\n", nextStep(owner, target))
-	if queueNote != "" {
-		fmt.Fprintln(out, queueNote)
-	}
 	return nil
 }
 

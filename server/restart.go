@@ -20,17 +20,9 @@ import (
 
 const (
 	restartQuery = "server.check-restart"
-	// restartTimeout bounds the queries to the nodes, and then the check of the queue.
+	// restartTimeout bounds the queries to the nodes.
 	restartTimeout = 15 * time.Second
 )
-
-// A restartChecker is shared by package mq. Its methods block, and return why no node should stop now.
-type restartChecker interface {
-	// CheckNode runs on every node.
-	CheckNode(ctx context.Context) error
-	// CheckCluster runs on one node.
-	CheckCluster(ctx context.Context) error
-}
 
 func (s *Server) checkRestart(ctx context.Context) commands.RestartCheck {
 	if !s.ready.Load() {
@@ -44,14 +36,6 @@ func (s *Server) checkRestart(ctx context.Context) commands.RestartCheck {
 		}
 	}
 	text := "All nodes are ready."
-	if queue, ok := Shared[restartChecker](s); ok && len(reasons) == 0 {
-		ctx, cancel := context.WithTimeout(ctx, restartTimeout)
-		defer cancel()
-		if err := queue.CheckCluster(ctx); err != nil {
-			reasons = append(reasons, err.Error())
-		}
-		text += " The queue delivers, and its servers are current."
-	}
 	switch {
 	case len(reasons) > 0:
 		return commands.RestartCheck{Text: strings.Join(reasons, "; ")}
@@ -99,9 +83,6 @@ func (s *Server) answerRestartQuery(ctx context.Context, _ admin.Question) (any,
 	}
 	if !s.ready.Load() || !health.Ready {
 		return nil, errors.New("the node is not ready")
-	}
-	if queue, ok := Shared[restartChecker](s); ok {
-		return nil, queue.CheckNode(ctx)
 	}
 	return nil, nil
 }

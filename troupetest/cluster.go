@@ -53,8 +53,8 @@ type Config struct {
 	TTL time.Duration
 	// Server returns the game's assembly for a node; each call must make new values. The node
 	// then starts and stops with its database and parts, as in production. The test replaces the
-	// node's name, logger, cluster settings, data directory and store, and the servers of package
-	// mq. No port or file of secrets is opened. Kinds, Setup and Node are optional, and apply in addition.
+	// node's name, logger, cluster settings, data directory and store.
+	// No port or file of secrets is opened. Kinds, Setup and Node are optional, and apply in addition.
 	Server func(node int) server.Config
 	// Store is the database that the nodes of Server share, such as an ormtest.Memory. It is not
 	// closed. Defaults to the embedded store in a temporary file.

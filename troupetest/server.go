@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/queue"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/bolt"
 	"github.com/troupe-go/troupe/server"
@@ -22,7 +23,7 @@ func (c *Cluster) Server(i int) *server.Server {
 	return nil
 }
 
-// Queue returns the queue that replaces package mq on the servers, or nil without Config.Server.
+// Queue returns the record of the queue that mq.Part runs on the servers, or nil without Config.Server.
 func (c *Cluster) Queue() *Queue { return c.queue }
 
 // openServices creates what all servers of the cluster share.
@@ -62,6 +63,7 @@ func (c *Cluster) makeServer(i int, test troupe.Config) (*troupe.Node, error) {
 	cfg.TLSCert, cfg.TLSKey, cfg.AdminTLS, cfg.AdminTokens = "", "", false, ""
 	cfg.Parts = append(slices.Clone(cfg.Parts), server.Part{Name: "troupetest", Configure: func(_ context.Context, s *server.Server) error {
 		s.Share(c.queue)
+		s.Share(queue.Joiner(c.queue.join))
 		return nil
 	}})
 	s, err := server.New(context.Background(), cfg)

@@ -10,8 +10,7 @@
 //	2. lock the target          Copy                  Copy, InTarget
 //	3. copy, and compare
 //	4. record the comparison    Copy, Verified        Copy, InTarget
-//	5. Job.Finish
-//	6. release the target       Copy, Verified        the source's former owner
+//	5. release the target       Copy, Verified        the source's former owner
 //
 // A run can end after any request. The next run continues if both records have the same Copy.ID.
 package dbcopy
@@ -33,9 +32,6 @@ type Job struct {
 	Progress func(Progress)
 	// Abandoned is called when this copy has ended an incomplete copy of the source to another target.
 	Abandoned func(target string)
-	// Finish adds data from outside of the source to the verified target. It runs again after an interruption.
-	// owner is the record that the source had.
-	Finish func(ctx context.Context, owner identity.Record) error
 }
 
 // Progress counts the rows of one table that a pass has handled.
@@ -159,9 +155,6 @@ func (j *Job) complete(ctx context.Context, tables []*orm.Table) (owner identity
 	}
 	owner, err = j.Source.formerOwner()
 	if err != nil {
-		return owner, err
-	}
-	if err := j.Finish(ctx, owner); err != nil {
 		return owner, err
 	}
 	return owner, j.Target.replaceRecord(ctx, owner)

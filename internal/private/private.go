@@ -11,7 +11,6 @@ import (
 	"context"
 	"net/http"
 	"reflect"
-	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/clustertime"
@@ -85,12 +84,6 @@ type DB[Store, Table, Row, Condition, FindOption any] interface {
 	// Reserve returns a context for short periodic requests, which then use the connection of the node's heartbeats.
 	// On an idle server, they would otherwise open a connection each time.
 	Reserve(ctx context.Context) context.Context
-	// DueAmong is Due for the actors that match. It also reads the due rows of the others. It is for polling:
-	// on a standalone node, it can miss the writes of other programs for 30 s.
-	DueAmong(ctx context.Context, t time.Time, limit int, match func(troupe.Ref) bool) ([]troupe.Ref, error)
-	// EachSender reads all documents with an outbox. It calls visit for those from which a message has left, with
-	// Outbox.Last and Outbox.SentAt. It skips unreadable documents.
-	EachSender(ctx context.Context, visit func(from troupe.Ref, last troupe.Mark, sentAt int64)) error
 	// SwapRow writes a row, and creates a missing table. It reports false if MayReplace has refused, or if
 	// another writer has interfered. It limits its wait for a row lock as a transaction does.
 	SwapRow(ctx context.Context, table *Table, next UnownedRow) (bool, error)

@@ -36,7 +36,7 @@ const (
 // isPinned reports whether all rows of the table have libraryHome. Nodes query these small tables all the time.
 func (p place) isPinned() bool {
 	switch p.table {
-	case catalogTable, identity.Table, "troupe_clock", "troupe_queue":
+	case catalogTable, identity.Table, "troupe_clock", "troupe_queue", private.QueueItemsTable:
 		return true
 	}
 	return false
@@ -50,6 +50,8 @@ func (p place) home(key string) string {
 	case p.table == journal.LinksTable:
 		subject, _, _ := strings.Cut(key, " ")
 		return subject
+	case p.table == private.QueueLogTable:
+		return actorHome(private.QueueLogScope(key))
 	case p.table == searchTable:
 		return searchHome(key)
 	case strings.HasSuffix(p.table, "_history"):
@@ -67,7 +69,7 @@ func (p place) home(key string) string {
 // documentHome is the key, with four exceptions. An account and its player have their ID as their home, and so do
 // a match and its room. A shorter number may be the same for all players, as in the key "ann/1". The rows that the
 // library adds to a game's table are with the pinned tables, so that a heartbeat needs one shard. So are the
-// documents of the queue's readers, because the durable messages of all players depend on them.
+// rows of the queue's actors, because the durable messages of all players depend on them.
 func documentHome(key string) string {
 	kind, id, hasSlash := strings.Cut(key, "/")
 	switch {
