@@ -73,7 +73,7 @@ func All(linked ...Library) []compare.Case {
 	} {
 		all = append(all, group...)
 	}
-	return append(all, slices.Concat(gameCases(), openWorldCases(), ownCases(), lifeCases(), isolationCases(), groupCases(), clusterCases(), timerCases(), codecCases(), liveCases(), ormCases(), mqCases(), standaloneCases(), idleCases(), yearCases(), gateCases(), matchmakingCases(), mmoCases(), scaleCases())...)
+	return append(all, slices.Concat(gameCases(), openWorldCases(), ownCases(), lifeCases(), isolationCases(), groupCases(), clusterCases(), timerCases(), codecCases(), liveCases(), ormCases(), standaloneCases(), idleCases(), yearCases(), gateCases(), matchmakingCases(), mmoCases(), scaleCases())...)
 }
 
 // Plain are the contenders that the main program links: ourselves, and what one

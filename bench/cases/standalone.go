@@ -34,6 +34,10 @@ func standaloneCases() []compare.Case {
 			func(r messageResult) time.Duration { return r.Median }, "-senders=16", "-pause=50ms"),
 		messageCase("throughput", 20_000, "the time per message until all effects are stored, at 256 senders that save messages without a pause",
 			func(r messageResult) time.Duration { return r.Elapsed / time.Duration(r.Messages) }, "-senders=256"),
+		messageCase("latency-on-3-nodes", 20_000, "the case latency, in a cluster of three nodes in one process",
+			func(r messageResult) time.Duration { return r.Median }, "-senders=16", "-pause=50ms", "-nodes=3"),
+		messageCase("throughput-on-3-nodes", 20_000, "the case throughput, in a cluster of three nodes in one process",
+			func(r messageResult) time.Duration { return r.Elapsed / time.Duration(r.Messages) }, "-senders=256", "-nodes=3"),
 	}
 }
 
@@ -157,7 +161,7 @@ func messageCase(name string, messages int, about string, timePerOp func(message
 	return compare.Case{
 		Name: "standalone/message/" + name, N: messages, SmokeN: 32, Runs: 1, MaxRounds: 5, Long: true, Timeout: 10 * time.Minute,
 		Contenders: standaloneContenders("messages", flags, measure),
-		About:      "durable messages on a standalone server with PostgreSQL: " + about,
+		About:      "durable messages with PostgreSQL: " + about,
 	}
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Messages sends durable messages on a standalone server with PostgreSQL, and prints their cost as a line
+// Messages sends durable messages on a standalone server or a cluster with PostgreSQL, and prints their cost as a line
 // of JSON. It is the program of the benchmark cases standalone/message/*. The cases also build it with
 // the library of a baseline commit.
 package main
@@ -13,7 +13,9 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"path/filepath"
 	"slices"
+	"strconv"
 	"sync"
 	"time"
 
@@ -26,6 +28,7 @@ import (
 )
 
 var (
+	nodes    = flag.Int("nodes", 1, "servers in this process; more than one form a cluster")
 	senders  = flag.Int("senders", 256, "actors that send at the same time, each to a receiver of its own")
 	messages = flag.Int("messages", 20_000, "messages of all senders; rounded up to a multiple of -senders")
 	pause    = flag.Duration("pause", 0, "time between two messages of a sender")
@@ -33,7 +36,7 @@ var (
 
 const waitLimit = 2 * time.Minute
 
-// result describes the measured messages. A latency ends when the receiver's handler runs. Elapsed
+// result describes the measured messages. A latency ends when the receiver's handler runs, one commit before it is saved. Elapsed
 // ends when the database has the effects of all messages.
 type result struct {
 	Messages             int
@@ -51,32 +54,29 @@ func main() {
 }
 
 func run(ctx context.Context, database string) (err error) {
-	if *senders < 1 || *messages < 1 {
-		return errors.New("-senders and -messages must be positive")
+	if *nodes < 1 || *senders < 1 || *messages < 1 {
+		return errors.New("-nodes, -senders and -messages must be positive")
 	}
 	dir, err := os.MkdirTemp("", "messages")
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	s, err := server.New(ctx, server.Config{
-		HTTP: server.Off, AdminHTTP: server.Off, PlainText: true, DataDir: dir, Database: database,
-		Kinds:     []troupe.Kind{troupe.Virtual[mailbox](kind)},
-		Documents: []*orm.Type{orm.Document[mailboxData](kind)},
-		Parts:     []server.Part{postgres.Part(postgres.Options{}), mq.Part(mq.Config{})},
-		// The senders saturate the node, which must not shed their calls.
-		Node: troupe.Config{Late: -1, Logger: slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn}))},
-	})
+	l := new(load)
+	defer func() { err = errors.Join(err, l.eachServer(func(s *server.Server) error { return s.Stop(ctx) })) }()
+	peers := clusterPeers()
+	for i := range *nodes {
+		s, err := server.New(ctx, config(filepath.Join(dir, strconv.Itoa(i)), database, peers, i))
+		if err != nil {
+			return err
+		}
+		troupe.Provide(s.Node(), l)
+		l.servers = append(l.servers, s)
+	}
+	err = l.eachServer(func(s *server.Server) error { return s.Start(ctx) })
 	if err != nil {
 		return err
 	}
-	l := &load{server: s}
-	troupe.Provide(s.Node(), l)
-	err = s.Start(ctx)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, s.Stop(ctx)) }()
 
 	_, err = l.round(ctx, 1) // activates the actors and starts the queue
 	if err != nil {
@@ -89,12 +89,46 @@ func run(ctx context.Context, database string) (err error) {
 	return json.NewEncoder(os.Stdout).Encode(r)
 }
 
+// clusterPeers returns nil for a standalone server. Each node has its own loopback address, so that the ports are free.
+func clusterPeers() (peers []troupe.Server) {
+	for i := 0; i < *nodes && *nodes > 1; i++ {
+		peers = append(peers, troupe.Server{Name: fmt.Sprint("node-", i), Addr: fmt.Sprintf("127.0.77.%d:21000", i+1)})
+	}
+	return peers
+}
+
+func config(dir, database string, peers []troupe.Server, node int) server.Config {
+	cfg := server.Config{
+		HTTP: server.Off, AdminHTTP: server.Off, PlainText: true, DataDir: dir, Database: database, Peers: peers,
+		Kinds:     []troupe.Kind{troupe.Virtual[mailbox](kind)},
+		Documents: []*orm.Type{orm.Document[mailboxData](kind)},
+		Parts:     []server.Part{postgres.Part(postgres.Options{}), mq.Part(mq.Config{})},
+		// The senders saturate the node, which must not shed their calls.
+		Node: troupe.Config{Late: -1, Logger: slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn}))},
+	}
+	if peers != nil {
+		cfg.Node.Name = peers[node].Name
+	}
+	return cfg
+}
+
 type load struct {
-	server *server.Server
-	sent   int64 // in all rounds
+	servers []*server.Server
+	sent    int64 // in all rounds
 
 	mu        sync.Mutex
 	latencies []time.Duration // of this round
+}
+
+// eachServer calls f for all servers at the same time.
+func (l *load) eachServer(f func(*server.Server) error) error {
+	errs := make([]error, len(l.servers))
+	var all sync.WaitGroup
+	for i, s := range l.servers {
+		all.Go(func() { errs[i] = f(s) })
+	}
+	all.Wait()
+	return errors.Join(errs...)
 }
 
 func (l *load) record(latency time.Duration) {
@@ -140,7 +174,7 @@ func (l *load) round(ctx context.Context, each int) (r result, err error) {
 }
 
 func (l *load) send(ctx context.Context, sender, count int) error {
-	from := troupe.HandleOf(l.server.Node(), troupe.ID(kind, int64(1+sender)))
+	from := troupe.HandleOf(l.servers[sender%len(l.servers)].Node(), troupe.ID(kind, int64(1+sender)))
 	time.Sleep(*pause * time.Duration(sender) / time.Duration(*senders)) // spreads the senders over the pause
 	for count > 0 {
 		_, err := troupe.Invoke(ctx, from, send, sendArgs{To: int64(1 + *senders + sender)})
@@ -162,7 +196,7 @@ func (l *load) awaitStored(ctx context.Context, count int) error {
 		if l.handled() < count {
 			continue
 		}
-		page, err := orm.Find[mailboxData](ctx, l.server.DB(), orm.Limit(2**senders))
+		page, err := orm.Find[mailboxData](ctx, l.servers[0].DB(), orm.Limit(2**senders))
 		if err != nil {
 			return err
 		}
