@@ -4,13 +4,18 @@ package main
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/orm"
 )
 
-const kind = "mailbox"
+const (
+	kind = "mailbox"
+	// stuckKind has the receivers of the backlog, which cannot be activated.
+	stuckKind = "stuck"
+)
 
 type mailboxData struct {
 	Received int64
@@ -23,20 +28,32 @@ type mailbox struct {
 	doc orm.Doc[mailboxData]
 }
 
-func (m *mailbox) OnActivate(ctx context.Context) error { return m.doc.Load(ctx, m) }
+func (m *mailbox) OnActivate(ctx context.Context) error {
+	if m.Ref().Kind == stuckKind {
+		return errors.New("stuck on purpose")
+	}
+	return m.doc.Load(ctx, m)
+}
 
 func (*mailbox) TroupeMethods() []troupe.AnyMethod { return []troupe.AnyMethod{send, receive} }
 
-type sendArgs struct{ To int64 }
+// sendArgs has the receiver of each message.
+type sendArgs struct{ To []troupe.Ref }
 
-// send saves one message.
-var send = &troupe.Method[sendArgs, struct{}]{
+// send saves messages until the outbox is full, and returns their number.
+var send = &troupe.Method[sendArgs, int]{
 	MethodInfo: troupe.MethodInfo{Name: "Send", Number: 1},
-	Invoke: func(ctx context.Context, self any, args *sendArgs, _ *struct{}) error {
+	Invoke: func(ctx context.Context, self any, args *sendArgs, sent *int) error {
 		m := self.(*mailbox)
-		err := troupe.PostDurable(troupe.HandleOf(m, troupe.ID(kind, args.To)), receive, time.Time{}, receiveArgs{time.Now().UnixNano()})
-		if err != nil {
-			return err
+		for _, to := range args.To {
+			err := troupe.PostDurable(troupe.HandleOf(m, to), receive, time.Time{}, receiveArgs{time.Now().UnixNano()})
+			if errors.Is(err, troupe.ErrOutboxFull) {
+				break
+			}
+			if err != nil {
+				return err
+			}
+			*sent++
 		}
 		return m.doc.Save(ctx)
 	},

@@ -14,6 +14,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"sync"
@@ -31,16 +32,21 @@ var (
 	nodes    = flag.Int("nodes", 1, "servers in this process; more than one form a cluster")
 	senders  = flag.Int("senders", 256, "actors that send at the same time, each to a receiver of its own")
 	messages = flag.Int("messages", 20_000, "messages of all senders; rounded up to a multiple of -senders")
-	pause    = flag.Duration("pause", 0, "time between two messages of a sender")
+	pause    = flag.Duration("pause", 0, "time between two saves of a sender")
+	batch    = flag.Int("batch", 1, "messages that a sender saves together")
+	backlog  = flag.Int("backlog", 0, "messages that wait for failing receivers during the measurement")
+	stuck    = flag.Int("stuck", 1000, "receivers of the backlog")
 )
 
-const waitLimit = 2 * time.Minute
+const waitLimit = 20 * time.Minute
 
 // result describes the measured messages. A latency ends when the receiver's handler runs, one commit before it is saved. Elapsed
 // ends when the database has the effects of all messages.
 type result struct {
 	Messages             int
 	Elapsed, Median, P99 time.Duration
+	// HeapBytes is the live heap before these messages.
+	HeapBytes uint64
 }
 
 func main() {
@@ -54,8 +60,8 @@ func main() {
 }
 
 func run(ctx context.Context, database string) (err error) {
-	if *nodes < 1 || *senders < 1 || *messages < 1 {
-		return errors.New("-nodes, -senders and -messages must be positive")
+	if min(*nodes, *senders, *messages, *batch, *stuck) < 1 {
+		return errors.New("-nodes, -senders, -messages, -batch and -stuck must be positive")
 	}
 	dir, err := os.MkdirTemp("", "messages")
 	if err != nil {
@@ -82,10 +88,18 @@ func run(ctx context.Context, database string) (err error) {
 	if err != nil {
 		return err
 	}
+	err = l.sendBacklog(ctx)
+	if err != nil {
+		return err
+	}
+	runtime.GC()
+	var memory runtime.MemStats
+	runtime.ReadMemStats(&memory)
 	r, err := l.round(ctx, (*messages+*senders-1) / *senders)
 	if err != nil {
 		return err
 	}
+	r.HeapBytes = memory.HeapAlloc
 	return json.NewEncoder(os.Stdout).Encode(r)
 }
 
@@ -100,7 +114,7 @@ func clusterPeers() (peers []troupe.Server) {
 func config(dir, database string, peers []troupe.Server, node int) server.Config {
 	cfg := server.Config{
 		HTTP: server.Off, AdminHTTP: server.Off, PlainText: true, DataDir: dir, Database: database, Peers: peers,
-		Kinds:     []troupe.Kind{troupe.Virtual[mailbox](kind)},
+		Kinds:     []troupe.Kind{troupe.Virtual[mailbox](kind), troupe.Virtual[mailbox](stuckKind)},
 		Documents: []*orm.Type{orm.Document[mailboxData](kind)},
 		Parts:     []server.Part{postgres.Part(postgres.Options{}), mq.Part(mq.Config{})},
 		// The senders saturate the node, which must not shed their calls.
@@ -149,13 +163,11 @@ func (l *load) round(ctx context.Context, each int) (r result, err error) {
 	defer cancel()
 	r.Messages = each * *senders
 	l.sent += int64(r.Messages)
-	began, errs := time.Now(), make([]error, *senders)
-	var sending sync.WaitGroup
-	for i := range *senders {
-		sending.Go(func() { errs[i] = l.send(ctx, i, each) })
-	}
-	sending.Wait()
-	err = errors.Join(errs...)
+	began := time.Now()
+	err = eachSender(func(sender int) error {
+		time.Sleep(*pause * time.Duration(sender) / time.Duration(*senders)) // spreads the senders over the pause
+		return l.send(ctx, sender, each, *batch, *pause, func(int) troupe.Ref { return troupe.ID(kind, int64(1+*senders+sender)) })
+	})
 	if err != nil {
 		return r, err
 	}
@@ -173,20 +185,46 @@ func (l *load) round(ctx context.Context, each int) (r result, err error) {
 	return r, nil
 }
 
-func (l *load) send(ctx context.Context, sender, count int) error {
+func eachSender(f func(sender int) error) error {
+	errs := make([]error, *senders)
+	var all sync.WaitGroup
+	for i := range *senders {
+		all.Go(func() { errs[i] = f(i) })
+	}
+	all.Wait()
+	return errors.Join(errs...)
+}
+
+// sendBacklog sends the messages that stay in the queue, and lets the queue park them.
+func (l *load) sendBacklog(ctx context.Context) error {
+	if *backlog == 0 {
+		return nil
+	}
+	defer time.Sleep(10 * time.Second)
+	each := *backlog / *senders
+	return eachSender(func(sender int) error {
+		return l.send(ctx, sender, each, orm.MaxLetters/4, 0, func(i int) troupe.Ref {
+			return troupe.ID(stuckKind, int64((sender*each+i)%*stuck))
+		})
+	})
+}
+
+// send lets one sender send count messages. receiver gets the number of a message.
+func (l *load) send(ctx context.Context, sender, count, perSave int, pause time.Duration, receiver func(int) troupe.Ref) error {
 	from := troupe.HandleOf(l.servers[sender%len(l.servers)].Node(), troupe.ID(kind, int64(1+sender)))
-	time.Sleep(*pause * time.Duration(sender) / time.Duration(*senders)) // spreads the senders over the pause
-	for count > 0 {
-		_, err := troupe.Invoke(ctx, from, send, sendArgs{To: int64(1 + *senders + sender)})
-		if errors.Is(err, troupe.ErrOutboxFull) {
-			time.Sleep(time.Millisecond)
-			continue
+	for done := 0; done < count; {
+		var args sendArgs
+		for i := range min(perSave, count-done) {
+			args.To = append(args.To, receiver(done+i))
 		}
+		sent, err := troupe.Invoke(ctx, from, send, args)
 		if err != nil {
 			return err
 		}
-		count--
-		time.Sleep(*pause)
+		if done += sent; sent < len(args.To) {
+			time.Sleep(10 * time.Millisecond)
+		}
+		time.Sleep(pause)
 	}
 	return nil
 }
