@@ -149,8 +149,8 @@ func TestUnknownInputRevealsAndStoresNothing(t *testing.T) {
 			require.Equal(t, 403, w.login(fields{"token": token}).Status)
 			require.Equal(t, "ticket", w.do("reset", fields{"ticket": token, "newPassword": password}).Code)
 		}
-		require.Len(t, w.store.Tokens("troupe_account"), 1)
-		require.Len(t, w.store.Tokens("troupe_account_claim"), 2)
+		require.Len(t, w.store.RowTokens("troupe_account"), 1)
+		require.Len(t, w.store.RowTokens("troupe_account_claim"), 2)
 	})
 }
 

@@ -26,8 +26,6 @@ type signUpFaults struct {
 	readErr, writeErr error
 }
 
-func (s signUpFaults) PassesThroughTo() orm.Store { return s.FenceLater }
-
 func (s signUpFaults) Read(ctx context.Context, t *orm.Table, key string) (orm.Row, error) {
 	if t.Name == "troupe_account" {
 		return s.existing, s.readErr

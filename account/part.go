@@ -20,7 +20,6 @@ import (
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/internal/clustertime"
 	"github.com/troupe-go/troupe/internal/loglimit"
-	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/wakeup"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
@@ -51,7 +50,7 @@ type Accounts struct {
 	limits  loglimit.Limiter // of the queues; it counts the lines that it omits
 }
 
-// Part returns the server part "account". It needs the part "gate", and a store with transactions.
+// Part returns the server part "account". It needs the part "gate".
 func Part(cfg Config) server.Part {
 	a := &Accounts{cfg: cfg, deliveries: deliveryQueue{waiting: make(chan func(context.Context), maxWaiting)}}
 	a.signUps.changed = make(chan struct{}, 1)
@@ -70,9 +69,6 @@ func Part(cfg Config) server.Part {
 
 func (a *Accounts) setup(ctx context.Context, s *server.Server) (err error) {
 	if a.providers, err = a.cfg.complete(); err != nil {
-		return err
-	}
-	if err := checkTransactions(s); err != nil {
 		return err
 	}
 	a.server, a.node, a.db, a.log = s, s.Node(), s.DB(), s.Node().Logger()
@@ -107,16 +103,6 @@ func (a *Accounts) setup(ctx context.Context, s *server.Server) (err error) {
 	return cmp.Or(err, a.checkKind())
 }
 
-// checkTransactions refuses a server that could change no account. The steps of a gateway-only node run on other
-// nodes, and a test of a game may never sign in.
-func checkTransactions(s *server.Server) error {
-	inTest := slices.ContainsFunc(s.Config().Parts, func(p server.Part) bool { return p.Name == "troupetest" })
-	if err := private.Of(s.DB()).CheckTransactions(); err != nil && !inTest && !isGatewayOnly(s) {
-		return badConfig("%v", err)
-	}
-	return nil
-}
-
 func isGatewayOnly(s *server.Server) bool {
 	c := s.Config().Node.Cluster
 	return c != nil && slices.Equal(c.Roles, []string{"gate"})
@@ -146,9 +132,7 @@ func (routePlanner) PlannedRoutes() []string {
 
 func (a *Accounts) start(ctx context.Context, s *server.Server) error {
 	a.index.start(s)
-	if a.index.store != nil {
-		s.Go(a.saveNewestUntilStop)
-	}
+	s.Go(a.saveNewestUntilStop)
 	if g, ok := server.Shared[*gate.Gate](s); ok {
 		handler := g.Guard(routes{a})
 		for _, pattern := range (routePlanner{}).PlannedRoutes() {

@@ -22,7 +22,6 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/identity"
-	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -55,7 +54,7 @@ func (c *recentRecords) open(node *troupe.Node, db *orm.DB) {
 	case !isStandalone:
 	case database.Shared():
 		c.isAlone = func() bool { return process.HasLease(database) }
-	case private.Of(db).Store().Capabilities().Exclusive:
+	default:
 		c.isAlone = process.Holds
 	}
 }

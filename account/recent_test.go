@@ -107,8 +107,6 @@ type watchedStore struct {
 	pauseAt   string
 }
 
-func (s *watchedStore) PassesThroughTo() orm.Store { return s.FenceLater }
-
 func newWatchedStore() (*watchedStore, *ormtest.Memory) {
 	memory := ormtest.NewMemory()
 	return &watchedStore{FenceLater: memory.Late()}, memory
@@ -283,13 +281,6 @@ func TestSignInWithLeaseReadsOnce(t *testing.T) {
 	})
 }
 
-// unleased is a custom store that several servers can open, and that cannot keep a lease.
-type unleased struct{ orm.TokenSwapper }
-
-func (unleased) Capabilities() orm.Capabilities {
-	return orm.Capabilities{AtomicGroups: true, Inserts: true}
-}
-
 // withoutLeaseTable is a database whose role may not create the table of the lease.
 type withoutLeaseTable struct{ *storetest.Shared }
 
@@ -301,43 +292,14 @@ func (s withoutLeaseTable) Find(ctx context.Context, t *orm.Table, q orm.Query) 
 }
 
 func TestBanByServerWithoutLease(t *testing.T) {
-	stores := map[string]orm.Store{
-		"no TokenStore": unleased{ormtest.NewMemory()},
-		"no table":      withoutLeaseTable{storetest.New()},
-	}
-	for name, store := range stores {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				first, second := startStandalone(t, store), startStandalone(t, store)
-				ann := first.must("/account/guest", nil)
-				ticket := first.ticket(ann)
-				require.NoError(t, second.ban(ann))
-				_, err := first.dial(ticket)
-				require.ErrorContains(t, err, "spam")
-			})
-		})
-	}
-}
-
-// withoutInserts is a custom store that has only transactions.
-type withoutInserts struct{ orm.TokenSwapper }
-
-func (withoutInserts) Capabilities() orm.Capabilities {
-	return orm.Capabilities{AtomicGroups: true, Exclusive: true}
-}
-
-func (s withoutInserts) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
-	if slices.ContainsFunc(slices.Concat(groups...), func(w orm.Write) bool { return w.Mode != orm.Update }) {
-		return nil, orm.ErrRefused
-	}
-	return s.TokenSwapper.Save(ctx, groups)
-}
-
-func TestGuestInStoreWithoutInserts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		withoutPlayers := func(cfg *server.Config) { cfg.Documents = nil } // their history needs inserts
-		s := startStandalone(t, withoutInserts{ormtest.NewMemory()}, withoutPlayers)
-		s.ticket(s.must("/account/guest", nil))
+		store := withoutLeaseTable{storetest.New()}
+		first, second := startStandalone(t, store), startStandalone(t, store)
+		ann := first.must("/account/guest", nil)
+		ticket := first.ticket(ann)
+		require.NoError(t, second.ban(ann))
+		_, err := first.dial(ticket)
+		require.ErrorContains(t, err, "spam")
 	})
 }
 

@@ -253,8 +253,6 @@ type farStore struct {
 	orm.FenceLater
 }
 
-func (s farStore) PassesThroughTo() orm.Store { return s.FenceLater }
-
 // travel waits for the way to the database, and returns the wait for the way back.
 func travel() (back func()) {
 	time.Sleep(roundTrip / 2)

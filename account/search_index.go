@@ -133,7 +133,7 @@ func (s searchable) terms() (terms []string) {
 // searchIndex reads and maintains the index. Any goroutine may call its methods.
 type searchIndex struct {
 	node  *troupe.Node
-	store orm.Store // nil if the store cannot remove rows; the index is then empty
+	store orm.Store
 	// stale is set while the periodic check fails, and building while a scan adds or removes rows.
 	stale, building atomic.Bool
 	// hasPending asks the next check to call repairPending.
@@ -141,17 +141,13 @@ type searchIndex struct {
 }
 
 func (x *searchIndex) open(ctx context.Context, node *troupe.Node, db *orm.DB) error {
-	store := private.Of(db).Store()
-	if !store.Capabilities().Inserts {
-		return nil
-	}
-	x.node, x.store = node, store
-	return store.Migrate(ctx, []*orm.Table{searchTable})
+	x.node, x.store = node, private.Of(db).Store()
+	return x.store.Migrate(ctx, []*orm.Table{searchTable})
 }
 
 // candidates returns accounts that may contain a result of searchForm, those with a word that begins with it first.
 func (x *searchIndex) candidates(ctx context.Context, form string, limit int) (ids []int64, err error) {
-	if x.store == nil || form == "" {
+	if form == "" {
 		return nil, nil
 	}
 	for _, class := range []string{wordTerm, innerTerm} {
@@ -234,9 +230,6 @@ func (x *searchIndex) difference(ctx context.Context, wanted map[string]int64, a
 
 // start must precede the first change of a record.
 func (x *searchIndex) start(s *server.Server) {
-	if x.store == nil {
-		return
-	}
 	s.Go(x.checkUntilStop)
 }
 

@@ -69,9 +69,6 @@ func (s *signUps) mergedWith(stored []string, now time.Time) []string {
 func lastKeys(keys []string) []string { return keys[max(0, len(keys)-keptNewest):] }
 
 func (a *Accounts) storedNewest(ctx context.Context) (keys []string, err error) {
-	if a.index.store == nil {
-		return nil, nil
-	}
 	rows, err := a.index.readKeys(ctx, newestAccount)
 	for _, row := range rows {
 		keys = append(keys, row.Key)

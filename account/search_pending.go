@@ -25,9 +25,6 @@ const (
 // update runs commit, which changes the name or an address of an account, and then indexes the account.
 // It returns the error of commit. If the index cannot be written afterward, repairPending does that later.
 func (x *searchIndex) update(ctx context.Context, id int64, commit func() error) error {
-	if x.store == nil {
-		return commit()
-	}
 	pending := []string{fmt.Sprintf(pendingFormat, id, rand.Text())}
 	if err := x.writeKeys(ctx, pendingAccount, pending, nil); err != nil {
 		x.hasPending.Store(true) // the row may be stored

@@ -202,9 +202,6 @@ func (a *Accounts) begin(r *record, id int64) {
 // createGuest stores a new guest, and returns the token of its device. It needs no actor and no read before
 // the write, because an insert replaces nothing. The read after it shows whether the ID was free.
 func (a *Accounts) createGuest(ctx context.Context) (r *record, issued string, err error) {
-	if !private.Of(a.db).CanInsert() {
-		return a.signUp(ctx, "", func(*record) {})
-	}
 	r = &record{Version: 1, clock: a.clock}
 	a.begin(r, a.drawID(0))
 	issued = r.addDevice("")

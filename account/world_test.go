@@ -60,8 +60,6 @@ type store struct {
 	accountsFound atomic.Int64
 }
 
-func (s *store) PassesThroughTo() orm.Store { return s.Memory }
-
 func (s *store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {
 	if s.down.Load() || s.indexDown.Load() && t.Name == searchTable.Name {
 		return nil, errors.New("the database is down")

@@ -221,7 +221,7 @@ func TestEntryIsStoredOnce(t *testing.T) {
 			w.run(1, earn(1))
 			time.Sleep(3 * time.Second)
 		}
-		require.Greater(t, w.store.Tokens("player")["player/1"].Seq&0xffff, uint64(1), "no write has overtaken another")
+		require.Greater(t, w.store.RowTokens("player")["player/1"].Seq&0xffff, uint64(1), "no write has overtaken another")
 		w.after.Store(nil)
 		time.Sleep(10 * time.Second)
 		require.Len(t, w.lines(1), 5, "H2: an entry is stored twice")
@@ -361,11 +361,6 @@ func TestKeyLimit(t *testing.T) {
 	})
 }
 
-// withoutInserts is a store of an earlier release.
-type withoutInserts struct{ orm.Store }
-
-func (withoutInserts) Capabilities() orm.Capabilities { return orm.Capabilities{AtomicGroups: true} }
-
 func TestOpenRefuses(t *testing.T) {
 	type counter struct {
 		N int `orm:"history"`
@@ -395,7 +390,4 @@ func TestOpenRefuses(t *testing.T) {
 		_, err := orm.Open(t.Context(), ormtest.NewMemory(), orm.Config{Types: []*orm.Type{typ}})
 		require.ErrorContains(t, err, want)
 	}
-	_, err := orm.Open(t.Context(), withoutInserts{ormtest.NewMemory()}, orm.Config{Types: []*orm.Type{orm.Document[counter]("x")}})
-	require.ErrorIs(t, err, orm.ErrConfig)
-	require.ErrorContains(t, err, "x.N is tagged history, but the store history_test.withoutInserts")
 }

@@ -20,8 +20,6 @@ type countingStore struct {
 	rows atomic.Int64
 }
 
-func (s *countingStore) PassesThroughTo() orm.Store { return s.Memory }
-
 func (s *countingStore) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {
 	rows, err := s.Memory.Find(ctx, t, q)
 	s.rows.Add(int64(len(rows)))

@@ -350,7 +350,7 @@ func (w *world) passivate(id int64) {
 func (w *world) overwrite(id int64, from, to string) {
 	w.t.Helper()
 	table, key := private.Of(w.db()).Journal().Types[0].Documents, ref(id).String()
-	token := w.store.Tokens("player")[key]
+	token := w.store.RowTokens("player")[key]
 	token.Seq++
 	data := strings.Replace(w.store.Documents("player")[key], from, to, 1)
 	out, err := w.store.Save(w.t.Context(), []orm.Group{{{Table: table, Key: key, Token: token, Schema: 1, Data: []byte(data), Index: table.ZeroIndex()}}})

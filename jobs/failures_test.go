@@ -497,19 +497,3 @@ func TestStartRefusals(t *testing.T) {
 		require.Empty(t, all)
 	})
 }
-
-// looseStore has no atomic groups, as a standalone MongoDB.
-type looseStore struct{ orm.Store }
-
-func (looseStore) Capabilities() orm.Capabilities { return orm.Capabilities{} }
-
-func TestStoreWithoutTransactions(t *testing.T) {
-	s, err := server.New(t.Context(), server.Config{
-		Name: "game", Kinds: jobtest.Kinds(), Documents: jobtest.Documents(), Parts: []server.Part{jobs.Part(jobs.Config{})},
-		Offline: true, Store: looseStore{newStore()}, DataDir: t.TempDir(),
-	})
-	require.NoError(t, err)
-	defer s.Abort()
-	err = jobs.Start(t.Context(), s.Node(), "pay", jobtest.PlayerOf(s.Node(), 0).StepCompensate(1), jobs.All())
-	require.ErrorContains(t, err, "does not support transactions")
-}

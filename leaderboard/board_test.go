@@ -131,7 +131,7 @@ func TestBadRequests(t *testing.T) {
 		beyond, err := board.Page(ctx, remote, math.MaxInt64, 1000)
 		require.NoError(t, err)
 		require.Empty(t, beyond.Entries)
-		require.Len(t, w.store.Tokens("troupe_leaderboard"), 1)
+		require.Len(t, w.store.RowTokens("troupe_leaderboard"), 1)
 	})
 }
 

@@ -55,11 +55,7 @@ func (k *keeper) newWrites() *writes { return &writes{sequence: &k.sequence} }
 func (k *keeper) commit(ctx context.Context, w *writes) {
 	k.sent++
 	h := &k.head.Data
-	changeBytes, forget := maxChangeBytes, forgetBatches
-	if k.plain {
-		changeBytes, forget = plainChangeBytes, plainForgetBatches
-	}
-	h.Changes = k.collect(w, k.current, changeBytes)
+	h.Changes = k.collect(w, k.current, maxChangeBytes)
 	for number, p := range k.past {
 		if p.table != nil {
 			k.collect(w, p.table, 0)
@@ -68,7 +64,7 @@ func (k *keeper) commit(ctx context.Context, w *writes) {
 			delete(k.past, number)
 		}
 	}
-	h.Receipts = k.receipts.collect(w, k.board, k.clock, forget)
+	h.Receipts = k.receipts.collect(w, k.board, k.clock)
 	k.warnOfShortMemory()
 	h.NoPages, h.NoBatches = len(k.current.pages) == 0, len(k.receipts.batches)+len(k.receipts.forgotten) == 0
 	rows := append(w.rows, k.purged...)
@@ -81,7 +77,6 @@ func (k *keeper) commit(ctx context.Context, w *writes) {
 	k.stats.commits.Add(1)
 	k.save(ctx, rows, func(err error) {
 		if err != nil {
-			k.store.noteFailure()
 			progress.fail(err)
 			return
 		}
@@ -90,19 +85,14 @@ func (k *keeper) commit(ctx context.Context, w *writes) {
 			if wakeIn < pollEvery {
 				remindScheduler(node, wakeIn)
 			}
-			k.advanceSoon(ctx)
+			k.advance(ctx)
 		})
 	})
 }
 
 // save starts a commit. A failure ends the activation, so the deadline of the present request does not apply.
 func (k *keeper) save(ctx context.Context, rows []private.RowWrite, done func(error)) {
-	ctx = context.WithoutCancel(ctx)
-	if k.plain && len(rows) > 0 {
-		done(k.savePlain(ctx, rows))
-		return
-	}
-	ctx, cancel := context.WithTimeout(ctx, loadTimeout)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), loadTimeout)
 	defer cancel()
 	private.Of(k.db).SaveLater(ctx, k, rows, done)
 }
@@ -110,9 +100,6 @@ func (k *keeper) save(ctx context.Context, rows []private.RowWrite, done func(er
 func (k *keeper) collect(w *writes, t *storedTable, limit int) (changes []byte) {
 	if t.tainted > 0 {
 		t.scrubbed = k.sent
-	}
-	if k.plain {
-		clear(t.reindex)
 	}
 	before := len(w.rows)
 	changes = t.collect(w, k.db, limit)
@@ -142,7 +129,7 @@ func (k *keeper) pending(ctx context.Context) uint64 {
 		return k.sent
 	}
 	number := k.sent + 1
-	k.advanceSoon(ctx)
+	k.advance(ctx)
 	return number
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 // The stored documents. A board's actor loads only its head and its archive. It inserts and removes all other
-// rows, and never changes them. plain.go and version1.go have the exceptions.
+// rows, and never changes them.
 //
 //	LB1  Every commit changes the head, and an activation has fenced the head before it reads other rows. The
 //	     head's fence therefore covers them.
@@ -59,7 +59,8 @@ type head struct {
 	Deleted bool `orm:"omitzero"`
 	// IndexedFrom is the oldest season whose players are in the index. It is 0 in version 1.
 	IndexedFrom int64
-	// Unindexed means that a plain store has written the board last, so that IndexedFrom does not apply.
+	// Unindexed means that an earlier release has written the board last, on a store without transactions or
+	// removals. IndexedFrom then does not apply.
 	Unindexed bool `orm:"index,omitzero"`
 
 	// Reset is the schedule from which Season.End was computed.

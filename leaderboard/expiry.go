@@ -75,7 +75,7 @@ func (k *keeper) startPurge() {
 	if i < 0 || k.purging || k.isPaused() {
 		return
 	}
-	v, season, indexed := k.service, k.archive.Data.Seasons[i].Season, !k.plain
+	v, season := k.service, k.archive.Data.Seasons[i].Season
 	if k.purged != nil || k.past[season.Number] != nil { // a commit must come first
 		k.changed = true
 		return
@@ -83,7 +83,7 @@ func (k *keeper) startPurge() {
 	err := troupe.Go(k, func(ctx context.Context) ([]private.RowWrite, error) {
 		ctx, cancel := context.WithTimeout(ctx, loadTimeout)
 		defer cancel()
-		return v.nextRemovals(ctx, &season, indexed)
+		return v.nextRemovals(ctx, &season)
 	}, func(rows []private.RowWrite, err error) {
 		k.purging = false
 		if err != nil {
@@ -101,7 +101,7 @@ func (k *keeper) startPurge() {
 }
 
 // nextRemovals returns some pages of a season with the index rows of their players, or nil if none is left.
-func (v *service) nextRemovals(ctx context.Context, season *Season, indexed bool) (rows []private.RowWrite, err error) {
+func (v *service) nextRemovals(ctx context.Context, season *Season) (rows []private.RowWrite, err error) {
 	found, err := orm.Find[page](season.Board.scope(ctx), v.db, append(inGroup(season.group()), orm.Limit(purgePages))...)
 	if err != nil {
 		return nil, err
@@ -114,7 +114,7 @@ func (v *service) nextRemovals(ctx context.Context, season *Season, indexed bool
 			if err != nil {
 				return nil, fmt.Errorf("leaderboard: page %s: %w", p.Key, err)
 			}
-			if !r.isFree() && indexed {
+			if !r.isFree() {
 				keys[indexKey(v.db, r.player, season)] = true
 			}
 		}

@@ -59,7 +59,7 @@ func TestBoardWithoutScoresIsEmptyAndNotStored(t *testing.T) {
 		require.NoError(t, err)
 		require.False(t, removed)
 		require.NoError(t, unused.Delete(ctx, node))
-		require.NotContains(t, s.store.Tokens("troupe_leaderboard"), "troupe_leaderboard/@"+string(unused))
+		require.NotContains(t, s.store.RowTokens("troupe_leaderboard"), "troupe_leaderboard/@"+string(unused))
 
 		for _, key := range []string{"", "a\x00", "\xff", strings.Repeat("x", 129)} {
 			_, err := levels.Board(key).Submit(ctx, node, leaderboard.Score{Player: player(1), ID: "a"})

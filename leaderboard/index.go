@@ -70,12 +70,12 @@ func indexedSeasons(ctx context.Context, db *orm.DB, player troupe.Ref) (seasons
 
 // unindexedBoards returns the boards whose index is incomplete. An activation turns the first kind into the second.
 func (v *service) unindexedBoards(ctx context.Context) ([]orm.Found[head], error) {
-	plain, err := findAll[head](ctx, v.db, orm.Where("Unindexed", orm.Eq, true), orm.OrderBy("Unindexed"))
+	unindexed, err := findAll[head](ctx, v.db, orm.Where("Unindexed", orm.Eq, true), orm.OrderBy("Unindexed"))
 	if err != nil {
 		return nil, err
 	}
 	upgrading, err := findAll[head](ctx, v.db, orm.Where("Due", orm.Eq, moment(0)), orm.OrderBy("Due"))
-	return append(plain, upgrading...), err
+	return append(unindexed, upgrading...), err
 }
 
 // awaitsIndex reports whether backfill has work. Expired seasons count until their rows are gone.
@@ -84,7 +84,7 @@ func (k *keeper) awaitsIndex() bool {
 	if seasons := k.archive.Data.Seasons; len(seasons) > 0 {
 		oldest = seasons[0].Season
 	}
-	return !k.plain && k.head.Data.IndexedFrom > oldest.Number
+	return k.head.Data.IndexedFrom > oldest.Number
 }
 
 // backfill prepares the next index rows of the seasons of version 1, newest first. A commit must follow (LB5).

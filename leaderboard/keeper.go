@@ -19,7 +19,6 @@ type keeper struct {
 	board Board
 	// rules is nil for a board that is not in this node's Config. It gains no scores and no seasons.
 	rules *definition
-	plain bool // see plain.go
 
 	// head and archive are not loaded while a board of a family has never had a score.
 	head     orm.Doc[head]
@@ -89,11 +88,6 @@ func (k *keeper) firstSeason() Season {
 
 // load reads the board, if it is stored. It can be repeated after an error.
 func (k *keeper) load(ctx context.Context) error {
-	plain, err := k.store.isPlain(ctx, k.Logger())
-	if err != nil {
-		return err
-	}
-	k.plain = plain
 	if err := k.head.Load(ctx, k); err != nil && !errors.Is(err, orm.ErrLoaded) {
 		return err
 	}
@@ -109,13 +103,10 @@ func (k *keeper) load(ctx context.Context) error {
 // restore builds the board in memory from its head.
 func (k *keeper) restore(ctx context.Context, stored bool) (err error) {
 	h := &k.head.Data
-	k.chooseFormat()
+	k.upgradeHead()
 	k.applyRules()
 	if !k.archive.Exists() {
 		k.archive.MarkDirty()
-	}
-	if err := k.skipPartialKeys(ctx); err != nil {
-		return err
 	}
 	k.receipts, err = loadReceipts(ctx, k.db, h, stored && !h.NoBatches)
 	if err != nil {
@@ -133,13 +124,19 @@ func (k *keeper) restore(ctx context.Context, stored bool) (err error) {
 	return nil
 }
 
-// chooseFormat upgrades a board of version 1, and starts a missing index.
-func (k *keeper) chooseFormat() {
+// partialKeys exceeds the number of keys that one commit takes from head.Sequence, with its scores.
+const partialKeys = 1 << 20
+
+// upgradeHead starts the index of a board of version 1, or of one that is Unindexed.
+func (k *keeper) upgradeHead() {
 	h := &k.head.Data
-	if isVersion1 := h.IndexedFrom == 0; isVersion1 || h.Unindexed && !k.plain {
+	if isVersion1 := h.IndexedFrom == 0; isVersion1 || h.Unindexed {
 		h.IndexedFrom, h.Due, h.Planned = h.Season.Number+1, 0, momentOf(k.clock.Due())
 	}
-	h.Unindexed, h.Cursor = k.plain, 0
+	if h.Unindexed { // a crash may have saved rows without the head, and new keys must differ from theirs
+		h.Sequence += partialKeys
+	}
+	h.Unindexed, h.Cursor = false, 0
 }
 
 // prepare precedes each request, which therefore never sees a current season that is over.

@@ -101,7 +101,6 @@ func TestModel(t *testing.T) {
 				SeasonEnded: reward, Reward: rewardInSeasonWallet, Winners: modelWinners,
 			}
 			db := newStore()
-			db.noInserts = seed%3 == 2
 			runOn(t, db, 3, rules, func(t *testing.T, w *world) {
 				if seed%2 == 1 {
 					w.board, w.boards = level(1), nil
@@ -293,9 +292,7 @@ func (r *trial) checkPayments() {
 
 func (r *trial) check() {
 	entries := 0
-	if !r.store.noInserts {
-		defer func() { assert.Equal(r.t, entries, r.store.rows("_player"), "rows of the index") }()
-	}
+	defer func() { assert.Equal(r.t, entries, r.store.rows("_player"), "rows of the index") }()
 	for number, m := range r.seasons {
 		want := m.ranked(r.rules)
 		entries += len(want)

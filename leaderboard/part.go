@@ -13,7 +13,9 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/clustertime"
+	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/internal/loglimit"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
@@ -76,7 +78,7 @@ type Rules struct {
 	SeasonEnded func(ctx context.Context, from troupe.Caller, season Season) ([]troupe.Step, error)
 }
 
-// Part returns the server part "leaderboard". Rewards need a store with transactions. Package account finds
+// Part returns the server part "leaderboard". Package account finds
 // the part, and includes the entries in its erasures and exports. The part mounts the admin page "leaderboards".
 func Part(cfg Config) server.Part {
 	types := documents()
@@ -93,10 +95,7 @@ func Part(cfg Config) server.Part {
 		Documents: types,
 		Setup: func(_ context.Context, s *server.Server) error {
 			v := &service{node: s.Node(), db: s.DB(), clock: clustertime.Require(s.Node())}
-			v.store, v.clustered = newStoreAccess(s.DB(), types), s.Config().Node.Cluster != nil
-			if strings.HasPrefix(s.Config().Database, "mongodb") && !v.store.AtomicGroups {
-				return fmt.Errorf("%w: leaderboards need transactions; run MongoDB as a replica set, which may have one member", server.ErrConfig)
-			}
+			v.clustered = s.Config().Node.Cluster != nil
 			var err error
 			v.boards, err = defineAll(cfg.Boards, true)
 			if err != nil {
@@ -110,13 +109,33 @@ func Part(cfg Config) server.Part {
 			s.Share(v)
 			return nil
 		},
-		Start: func(_ context.Context, s *server.Server) error {
+		Start: func(ctx context.Context, s *server.Server) error {
+			if err := checkMayRemove(ctx, s.DB(), types); err != nil {
+				return err
+			}
 			v, _ := server.Shared[*service](s)
 			mountPage(s.Admin())
 			s.Go(v.wakeDeclared)
 			return nil
 		},
 	}
+}
+
+// checkMayRemove refuses a database user without the privilege DELETE. A board would otherwise work until its
+// first merge of pages. The node's own checks report other failures of the database.
+func checkMayRemove(ctx context.Context, db *orm.DB, types []*orm.Type) error {
+	const absentKey = "troupe:absent" // the keys of a board's rows have a slash
+	var removals orm.Group
+	for _, typ := range types {
+		removals = append(removals, orm.Write{Table: typ.Table(), Key: absentKey, Mode: orm.Remove})
+	}
+	ctx, cancel := context.WithTimeout(ctx, identity.RequestTimeout)
+	defer cancel()
+	_, err := private.Of(db).Store().Save(ctx, []orm.Group{removals})
+	if errors.Is(err, identity.ErrForbidden) {
+		return fmt.Errorf("%w: leaderboards need the database privilege DELETE: %w", server.ErrConfig, err)
+	}
+	return nil
 }
 
 // definition is a board's Rules, checked and with defaults.
@@ -200,7 +219,6 @@ type service struct {
 	families map[Family]*definition // constant
 	stats    stats
 	repeats  loglimit.Limiter
-	store    *storeAccess
 
 	clustered bool
 }

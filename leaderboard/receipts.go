@@ -50,7 +50,6 @@ type batchInfo struct {
 	key      string
 	time     time.Time
 	receipts []byte
-	number   int // in version 1
 }
 
 func loadReceipts(ctx context.Context, db *orm.DB, h *head, hasBatches bool) (r receipts, err error) {
@@ -74,7 +73,7 @@ func loadReceipts(ctx context.Context, db *orm.DB, h *head, hasBatches bool) (r 
 		default:
 			current = appendReceipts(current, b.Receipts)
 		}
-		r.batches = append(r.batches, batchInfo{found.Key, found.Data.Time, found.Data.Receipts, found.Data.Number})
+		r.batches = append(r.batches, batchInfo{found.Key, found.Data.Time, found.Data.Receipts})
 	}
 	r.current, r.earlier, r.tail = sortReceipts(current), sortReceipts(earlier), slices.Clone(h.Receipts)
 	return r, nil
@@ -97,12 +96,12 @@ func (r *receipts) add(receipt uint64) {
 	r.tail = binary.BigEndian.AppendUint64(r.tail, receipt)
 }
 
-// collect adds the next rows to a commit, with at most forget removals. It returns the receipts for the head.
-func (r *receipts) collect(w *writes, board Board, clock *clustertime.Clock, forget int) []byte {
+// collect adds the next rows to a commit. It returns the receipts for the head.
+func (r *receipts) collect(w *writes, board Board, clock *clustertime.Clock) []byte {
 	if len(r.tail) >= batchReceipts*receiptBytes {
 		r.writeBatch(w, board, clock)
 	}
-	count := min(len(r.forgotten), forget)
+	count := min(len(r.forgotten), forgetBatches)
 	for _, key := range r.forgotten[:count] {
 		w.rows = append(w.rows, removal[receiptBatch](key))
 	}
@@ -160,7 +159,7 @@ func (k *keeper) warnOfShortMemory() {
 func (r *receipts) insertBatch(w *writes, key string, batch *receiptBatch) {
 	batch.Receipts = slices.Clone(r.tail)
 	w.insert(key, batch)
-	r.batches, r.tail = append(r.batches, batchInfo{key, batch.Time, batch.Receipts, batch.Number}), r.tail[:0]
+	r.batches, r.tail = append(r.batches, batchInfo{key, batch.Time, batch.Receipts}), r.tail[:0]
 }
 
 // endSeason turns the receipts of the current season into earlier ones.

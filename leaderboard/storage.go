@@ -45,7 +45,6 @@ type storedTable struct {
 
 type pageInfo struct {
 	key     string
-	number  int      // in version 1
 	slots   []uint32 // of all its records
 	live    int      // the number of slots whose home it is
 	tainted bool
@@ -212,7 +211,7 @@ func loadTable(ctx context.Context, db *orm.DB, season Season, lowerWins, hasPag
 	slices.SortFunc(pages, func(a, b orm.Found[page]) int { return cmp.Compare(a.Data.Written, b.Data.Written) }) // LB2
 	l := loader{storedTable: newStoredTable(season, lowerWins), db: db, vacated: make(map[uint32]int)}
 	for _, found := range pages {
-		p := &pageInfo{key: found.Key, number: found.Data.Number}
+		p := &pageInfo{key: found.Key}
 		if err := l.apply(found.Data.Records, p); err != nil {
 			return nil, fmt.Errorf("leaderboard: page %s: %w", found.Key, err)
 		}

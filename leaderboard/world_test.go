@@ -98,16 +98,8 @@ type store struct {
 	refuse, loseResponse atomic.Int64
 	findsFail            atomic.Bool
 	commitTime, findTime atomic.Int64
-	// noInserts makes the store a custom one that knows only the mode Update. Set it before the start.
-	noInserts bool
 	// noDelete makes the store refuse the mode Remove, like a database whose user lacks that privilege.
 	noDelete atomic.Bool
-}
-
-func (s *store) Capabilities() orm.Capabilities {
-	can := s.Memory.Capabilities()
-	can.Inserts = !s.noInserts
-	return can
 }
 
 func newStore() *store {
@@ -125,9 +117,6 @@ func newStore() *store {
 	}
 	s.Before = func(_ context.Context, groups []orm.Group) error {
 		for _, w := range slices.Concat(groups...) {
-			if s.noInserts && w.Mode != orm.Update {
-				return fmt.Errorf("%w: the mode %d", orm.ErrRefused, w.Mode)
-			}
 			if s.noDelete.Load() && w.Mode == orm.Remove {
 				return fmt.Errorf("%w; %w", orm.ErrRefused, identity.ErrForbidden)
 			}
@@ -161,14 +150,10 @@ func (s *store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row,
 	return rows, err
 }
 
-// rows counts the rows of tables, with those that have no data if the store can remove rows.
+// rows counts the rows of tables, with those that have no data.
 func (s *store) rows(suffixes ...string) (count int) {
 	for _, suffix := range suffixes {
-		if s.noInserts {
-			count += len(s.Documents("troupe_leaderboard" + suffix))
-			continue
-		}
-		tokens := s.Tokens("troupe_leaderboard" + suffix)
+		tokens := s.RowTokens("troupe_leaderboard" + suffix)
 		delete(tokens, "troupe:CheckSave") // the node's probe after an outage
 		count += len(tokens)
 	}

@@ -10,7 +10,7 @@
 // A player that holds an offer asks for the result every second. A match without a document is
 // aborted. A singleton activates the matches that a crash has interrupted after step 2.
 //
-// A transaction could replace these steps, but it is limited to 16 actors and excludes a standalone MongoDB.
+// A transaction could replace these steps, but it is limited to 16 actors.
 
 package matchmaking
 

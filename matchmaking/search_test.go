@@ -227,7 +227,7 @@ func TestCrashBeforeDecision(t *testing.T) {
 		time.Sleep(2 * settle)
 		require.Equal(t, [][]int64{{1, 2}}, w.groups())
 		require.NotEqual(t, lost, w.matches()[0].ID)
-		require.NotZero(t, w.store.Tokens("troupe_match")["troupe.matchmaking.match/@"+lost].Seq, "a write makes the abort final")
+		require.NotZero(t, w.store.RowTokens("troupe_match")["troupe.matchmaking.match/@"+lost].Seq, "a write makes the abort final")
 	})
 }
 

@@ -26,7 +26,6 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-	"strings"
 	"unsafe"
 
 	"github.com/troupe-go/troupe"
@@ -99,23 +98,12 @@ func (db *DB) rowOf(ctx context.Context, typ *Type, key string) (Row, error) {
 	return row, nil
 }
 
-// readRow prefers Read, which is cheaper, but does not bypass the Find of a wrapper.
+// readRow prefers Read, which is cheaper.
 func (db *DB) readRow(ctx context.Context, table *Table, key string) (Row, error) {
-	overridesOnlyFind := db.overrides.find && !db.overrides.read
-	if db.later == nil || overridesOnlyFind {
+	if db.later == nil {
 		return findRow(ctx, db.store, table, key)
 	}
-	row, err := db.later.Read(ctx, table, key)
-	if err != nil || !db.overrides.find {
-		return row, err
-	}
-	// The wrapper's Find may supply the game's documents from another source. The library's own get no second
-	// request, because its duration would reveal whether an account exists.
-	missing := row.Token == Token{} && row.Data == nil
-	if missing && !strings.HasPrefix(table.Name, "troupe_") {
-		return findRow(ctx, db.store, table, key)
-	}
-	return row, nil
+	return db.later.Read(ctx, table, key)
 }
 
 // findRow reads a row from a store that cannot read by key.

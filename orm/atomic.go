@@ -120,14 +120,6 @@ func (p *participant) rollBackAtomic() {
 		u.lettersInFlight.Store(nil)
 	}
 	p.rollBack()
-	if len(p.writes) == 1 || u.db.store.Capabilities().AtomicGroups {
-		return
-	}
-	for _, w := range p.writes { // the database may hold a part of the group, which the next write undoes
-		w.doc.remove = w.doc.remove || w.doc.absent()
-		w.doc.stale = true
-	}
-	u.postponed = time.Unix(0, 0) // that write waits for no FlushEvery of a type
 }
 
 // Savepoint implements txn.Atomic.

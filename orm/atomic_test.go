@@ -146,37 +146,6 @@ func TestAtomicHandlerIsNotCalledBack(t *testing.T) {
 	})
 }
 
-// partialStore applies the first write of a group and then refuses the group, while refuse is set.
-type partialStore struct {
-	orm.Store
-	refuse atomic.Bool
-}
-
-func (s *partialStore) Capabilities() orm.Capabilities { return orm.Capabilities{Exclusive: true} }
-
-func (s *partialStore) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
-	if !s.refuse.Load() {
-		return s.Store.Save(ctx, groups)
-	}
-	_, err := s.Store.Save(ctx, []orm.Group{groups[0][:1]})
-	return nil, errors.Join(err, orm.ErrRefused)
-}
-
-func TestAtomicHandlerUndoesAPartialWrite(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		memory := ormtest.NewMemory()
-		store := &partialStore{Store: memory}
-		node := startKind(t, store, troupe.Virtual[buyer]("buyer"))
-		store.refuse.Store(true)
-		require.ErrorIs(t, node.Call(t.Context(), buyerRef, "Buy", nil), orm.ErrRefused)
-		require.NotEmpty(t, memory.Documents("player"))
-		store.refuse.Store(false)
-		time.Sleep(2 * time.Second)
-		require.Empty(t, memory.Documents("player"))
-		requireBuyerGold(t, node, 0)
-	})
-}
-
 func BenchmarkAtomicHandler(b *testing.B) {
 	for _, storeName := range []string{"memory", "bolt"} {
 		for _, method := range []string{"BuyAndSave", "Buy"} {

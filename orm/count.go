@@ -12,15 +12,6 @@ import (
 	"github.com/troupe-go/troupe/orm/internal/background"
 )
 
-// CountStore is a Store that counts rows without reading their data. With any other store, Count
-// reads the rows page by page.
-type CountStore interface {
-	Store
-	// Count returns the number of rows with data that match all conditions. It uses an index if
-	// possible.
-	Count(ctx context.Context, table *Table, where []Condition) (int64, error)
-}
-
 // countPage is the number of rows per query where rows must be read to be
 // counted.
 const countPage = 1000
@@ -98,7 +89,7 @@ func (c Condition) holds(value any) bool {
 
 // countRows counts the rows with data. The store may start its one-time check of the table.
 func (db *DB) countRows(ctx context.Context, table *Table, where []Condition) (int64, error) {
-	return count(background.With(ctx, db.checkForCounts), db.store, table, where)
+	return db.store.Count(background.With(ctx, db.checkForCounts), table, where)
 }
 
 // checkForCounts is a background.Runner.
@@ -124,22 +115,4 @@ func (db *DB) runForStore(work func(context.Context) error, failure string) {
 // findRows is Store.Find. The store may start to remove the deleted documents that it meets from its indexes.
 func (db *DB) findRows(ctx context.Context, table *Table, q Query) ([]Row, error) {
 	return db.store.Find(background.With(ctx, db.cleanIndexes), table, q)
-}
-
-func count(ctx context.Context, store Store, table *Table, where []Condition) (n int64, err error) {
-	if c, ok := store.(CountStore); ok {
-		return c.Count(ctx, table, where)
-	}
-	q := Query{Where: where, Limit: countPage}
-	for {
-		rows, err := store.Find(ctx, table, q)
-		if err != nil {
-			return 0, err
-		}
-		n += int64(len(rows))
-		if len(rows) < countPage {
-			return n, nil
-		}
-		q.After = &Position{Key: rows[len(rows)-1].Key}
-	}
 }

@@ -24,8 +24,6 @@ type cutStore struct {
 	down, readOnly atomic.Bool
 }
 
-func (s *cutStore) PassesThroughTo() orm.Store { return s.Memory }
-
 var errCut = errors.New("no way to the database")
 
 func (s *cutStore) cannotWrite() bool { return s.down.Load() || s.readOnly.Load() }
@@ -56,8 +54,6 @@ type cutLater struct {
 	*cutStore
 	later orm.FenceLater
 }
-
-func (s cutLater) PassesThroughTo() orm.Store { return s.cutStore }
 
 func (s cutLater) Read(ctx context.Context, t *orm.Table, key string) (orm.Row, error) {
 	if s.down.Load() {

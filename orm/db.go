@@ -46,29 +46,24 @@ type DB struct {
 	cfg     Config
 	log     *slog.Logger
 	repeats loglimit.Limiter // for the log lines of an outage
-	// overrides are those of the store, if it is a wrapper.
-	overrides overrides
 	// shardFailures is nil for a store without shards.
 	shardFailures shards.Failures
-	// separateSaves is nil if the store has AtomicGroups.
-	separateSaves *separateSaves
 	// volatile is true if a database crash can lose the fence of a load (Capabilities.VolatileLoads).
 	volatile bool
-	begun    time.Time
-	types    map[reflect.Type]*Type // read-only after Open
-	loads    loadNumbers
-	later    FenceLater // the store; nil unless it implements FenceLater and Config allows that
-	fences   fencer
-	swapper  TokenSwapper // nil: the store does not support transactions
-	txQueue  txQueue
-	txTables tableCache
-	// installCreates is Capabilities.InstallCreates, unless a wrapper may rely on LoadFence to create each row.
-	installCreates bool
+	// exclusive is Capabilities.Exclusive.
+	exclusive bool
+	begun     time.Time
+	types     map[reflect.Type]*Type // read-only after Open
+	loads     loadNumbers
+	later     FenceLater // the store; nil unless it implements FenceLater and Config allows that
+	fences    fencer
+	txQueue   txQueue
+	txTables  tableCache
+	// installCreates is Capabilities.InstallCreates. isWrapped is true if Capabilities.Self is another store.
+	installCreates, isWrapped bool
 	// shortLived has the types whose empty rows are purged. It is read-only after the node has started.
 	shortLived map[*Type]bool
-	// purger removes the unused rows in removals. It is nil unless the store supports that.
-	purger   PurgeStore
-	removals removals
+	removals   removals
 	// backgroundQueue has the groups of backgroundParticipant.
 	backgroundQueue txQueue
 
@@ -120,9 +115,6 @@ func Open(ctx context.Context, store Store, cfg Config) (*DB, error) {
 	}
 	db := newDB(store, cfg)
 	db.allowsDrafts = private.AllowsDrafts(ctx)
-	if db.overrides.needsLoadFence(store) {
-		db.cfg.FenceFirst = true
-	}
 	tables, err := db.addTypes(cfg.Types)
 	if err != nil {
 		return nil, err
@@ -137,16 +129,8 @@ func Open(ctx context.Context, store Store, cfg Config) (*DB, error) {
 	if err := store.Migrate(ctx, tables); err != nil {
 		return nil, fmt.Errorf("orm: create tables: %w", err)
 	}
-	if err := db.checkAtomicHistory(); err != nil {
-		return nil, err
-	}
 	if db.era, err = db.storedEra(ctx); err != nil {
 		return nil, err
-	}
-	db.checkProtections()
-	db.swapper, _ = Swapper(store)
-	if !db.overrides.preventsPurge() {
-		db.purger, _ = store.(PurgeStore)
 	}
 	db.queue.init(cfg)
 	db.fences.init()
@@ -157,7 +141,7 @@ func Open(ctx context.Context, store Store, cfg Config) (*DB, error) {
 	go db.runAside()
 	if later, ok := store.(FenceLater); ok && !db.cfg.FenceFirst {
 		db.later = later
-		db.installCreates = can.InstallCreates && !db.overrides.loadFence && !db.overrides.install
+		db.installCreates, db.isWrapped = can.InstallCreates, can.Self != nil && can.Self != store
 		db.done.Add(1)
 		go db.runFencer()
 	}
@@ -171,13 +155,14 @@ func Open(ctx context.Context, store Store, cfg Config) (*DB, error) {
 
 // newDB returns a DB that has made no request and runs no goroutine. cfg must have its defaults.
 func newDB(store Store, cfg Config) *DB {
+	can := store.Capabilities()
 	return &DB{
-		store: store, cfg: cfg, log: cfg.Logger, volatile: store.Capabilities().VolatileLoads, overrides: overridesOf(store),
-		shardFailures: shardFailuresOf(store),
-		begun:         time.Now(),
-		types:         make(map[reflect.Type]*Type),
-		quit:          make(chan struct{}),
-		units:         make(map[string]*unit),
+		store: store, cfg: cfg, log: cfg.Logger, volatile: can.VolatileLoads, exclusive: can.Exclusive, shardFailures: can.Shards,
+
+		begun: time.Now(),
+		types: make(map[reflect.Type]*Type),
+		quit:  make(chan struct{}),
+		units: make(map[string]*unit),
 
 		shortLived: make(map[*Type]bool),
 		flushEvery: cfg.FlushEvery,

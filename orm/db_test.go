@@ -108,7 +108,7 @@ func TestAmbiguous(t *testing.T) {
 				t.Errorf("Save: %v", err)
 			}
 		})
-		if got, first := store.Tokens("player")["player/1"], orm.FirstToken(orm.Fence{Generation: 1, Epoch: 1}, 1); got.Seq != first.Seq+1 {
+		if got, first := store.RowTokens("player")["player/1"], orm.FirstToken(orm.Fence{Generation: 1, Epoch: 1}, 1); got.Seq != first.Seq+1 {
 			t.Errorf("token: got %v, want seq 1 after three tries", got)
 		}
 		if s := db.Stats(); s.Retries != 2 || s.Docs != 1 {

@@ -274,7 +274,7 @@ func (db *DB) readFence(ctx context.Context, owner Owner, typ *Type, key string,
 	case mayBePurged:
 		row, err = db.fenceEmptyRow(ctx, table, key, row, first)
 		return row, nil, err
-	case mayBeRemoved, isMissing && !db.createsLater(row, first):
+	case mayBeRemoved, isMissing && !db.createsLater(row, first), db.isWrapped && row.Data == nil:
 		row, err = db.store.LoadFence(ctx, table, key, first)
 		return row, nil, err
 	case !CanLoad(row.Token, first.Fence()):

@@ -29,8 +29,6 @@ type laterStore struct {
 	locked                string // a row whose fence nobody can set
 }
 
-func (s *laterStore) PassesThroughTo() orm.Store { return s.FenceLater }
-
 func newLaterStore() *laterStore {
 	m := ormtest.NewMemory()
 	return &laterStore{FenceLater: m.Late(), memory: m}
@@ -77,11 +75,12 @@ func later(t *testing.T, cfg orm.Config, test func(t *testing.T, s *laterStore, 
 				}
 			})
 		}
+		cfg.FlushEvery = time.Hour
+		db := openDB(t, s, cfg)
 		for _, c := range []*atomic.Int32{&s.loads, &s.reads, &s.fences, &s.installs} {
 			c.Store(0)
 		}
-		cfg.FlushEvery = time.Hour
-		test(t, s, openDB(t, s, cfg))
+		test(t, s, db)
 	})
 }
 
@@ -130,7 +129,7 @@ func TestFenceLater(t *testing.T) {
 		}
 		third := loadPlayer(t, db, 3, 2)
 		time.Sleep(2 * time.Minute) // nobody is in a hurry
-		if got := s.memory.Tokens("player")["player/3"]; got != third.doc.Token() {
+		if got := s.memory.RowTokens("player")["player/3"]; got != third.doc.Token() {
 			t.Errorf("the row has token %v, the owner %v", got, third.doc.Token())
 		}
 	})
@@ -378,7 +377,7 @@ func loadStandalone(t *testing.T, db *orm.DB, id int64) *hero {
 func TestNewDocumentsShareAFence(t *testing.T) {
 	later(t, orm.Config{FenceDelay: time.Minute}, func(t *testing.T, s *laterStore, db *orm.DB) {
 		first, second := loadStandalone(t, db, 8), loadStandalone(t, db, 9)
-		require.NotContains(t, s.memory.Tokens("player"), "player/8")
+		require.NotContains(t, s.memory.RowTokens("player"), "player/8")
 		require.NoError(t, first.setGold(t, 1))
 		require.NoError(t, second.setGold(t, 2))
 		require.Equal(t, []int32{2, 0, 1}, []int32{s.reads.Load(), s.loads.Load(), s.installs.Load()}, "reads, loads and installs")
@@ -429,13 +428,13 @@ func TestInsertRacesWithLoad(t *testing.T) {
 func TestFenceFirst(t *testing.T) {
 	later(t, orm.Config{FenceFirst: true}, func(t *testing.T, s *laterStore, db *orm.DB) {
 		h := loadPlayer(t, db, 1, 2)
-		if got := s.memory.Tokens("player")["player/1"]; got != h.doc.Token() || s.reads.Load() != 0 {
+		if got := s.memory.RowTokens("player")["player/1"]; got != h.doc.Token() || s.reads.Load() != 0 {
 			t.Errorf("the row has token %v, the owner %v; %d reads", got, h.doc.Token(), s.reads.Load())
 		}
 	})
 	later(t, orm.Config{}, func(t *testing.T, s *laterStore, db *orm.DB) {
 		fresh := loadPlayer(t, db, 9, 2)
-		if got := s.memory.Tokens("player")["player/9"]; got != fresh.doc.Token() {
+		if got := s.memory.RowTokens("player")["player/9"]; got != fresh.doc.Token() {
 			t.Errorf("the row has token %v, the owner %v", got, fresh.doc.Token())
 		}
 	})
@@ -463,8 +462,9 @@ func TestSingleNodesFenceLater(t *testing.T) {
 		if err := load(nodes[0]).setGold(t, 1); err != nil { // creates it
 			t.Fatal(err)
 		}
+		third := openDB(t, s, orm.Config{FenceDelay: time.Hour})
 		s.reads.Store(0)
-		first, second := load(openDB(t, s, orm.Config{FenceDelay: time.Hour})), load(nodes[1])
+		first, second := load(third), load(nodes[1])
 		if s.reads.Load() != 2 || first.doc.Token() == second.doc.Token() {
 			t.Errorf("%d reads, tokens %v and %v, want 2 reads, two tokens", s.reads.Load(), first.doc.Token(), second.doc.Token())
 		}
@@ -490,7 +490,7 @@ func TestCloseInstallsFences(t *testing.T) {
 		if err := db.Close(t.Context()); err != nil {
 			t.Errorf("Close: %v", err)
 		}
-		if got := s.memory.Tokens("player")["player/1"]; got != h.doc.Token() || time.Since(start) > time.Minute {
+		if got := s.memory.RowTokens("player")["player/1"]; got != h.doc.Token() || time.Since(start) > time.Minute {
 			t.Errorf("after %v, the row has token %v, the owner %v", time.Since(start), got, h.doc.Token())
 		}
 	})

@@ -27,8 +27,6 @@ type windowStore struct {
 	stuck []orm.Group
 }
 
-func (s *windowStore) PassesThroughTo() orm.Store { return s.FenceLater }
-
 func (s *windowStore) Close() error { return nil }
 
 func (s *windowStore) Install(ctx context.Context, fences []orm.Install) ([]orm.Outcome, error) {
@@ -219,7 +217,7 @@ func (w *windowWorld) load() *windowOwner {
 
 // finishLoad lets the fence of an empty row through, for which the load waits. The row may change first.
 func (w *windowWorld) finishLoad(o *windowOwner) {
-	hasEmptyRow := len(w.notes) == 0 && len(w.memory.Tokens("player")) == 1
+	hasEmptyRow := len(w.notes) == 0 && len(w.memory.RowTokens("player")) == 1
 	if !w.shortLived || !hasEmptyRow {
 		w.t.Fatal("a load without an empty row waits for its fence")
 	}
@@ -350,13 +348,13 @@ func (w *windowWorld) list() {
 
 // purge is the second phase. It must remove the row exactly if that was empty and has not been used since.
 func (w *windowWorld) purge() {
-	want := len(w.memory.Tokens("player"))
+	want := len(w.memory.RowTokens("player"))
 	if len(w.listed) > 0 && w.version == w.listedAt {
 		w.owner, want = nil, 0
 		w.version++
 	}
 	err := w.memory.Purge(context.Background(), playerType.Table(), w.listed)
-	if rows := len(w.memory.Tokens("player")); err != nil || rows != want {
+	if rows := len(w.memory.RowTokens("player")); err != nil || rows != want {
 		w.t.Fatalf("%d rows after the purge, want %d: %v", rows, want, err)
 	}
 }

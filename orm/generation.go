@@ -12,26 +12,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/internal/journal"
-	"github.com/troupe-go/troupe/orm/internal/shards"
 )
-
-// TokenStore is a Store whose fencing tokens can be listed and cleared, for the commands that move
-// a database to another cluster. For any other store, DB.Fences reads the rows with data, and
-// DB.ClearFences fails, except with the embedded store.
-type TokenStore interface {
-	Store
-	// Tokens returns Key and Token of up to limit rows whose keys follow after, in the order of
-	// their keys. It includes rows without data.
-	Tokens(ctx context.Context, table *Table, after string, limit int) ([]Row, error)
-	// ClearTokens sets the zero Token in the rows with keys from first to last whose generation is
-	// not 0.
-	ClearTokens(ctx context.Context, table *Table, first, last string) error
-}
-
-// tokenClearer is a TokenStore or the embedded store, which can hold a copy of a cluster's database.
-type tokenClearer interface {
-	ClearTokens(ctx context.Context, table *Table, first, last string) error
-}
 
 // tokenPage is the number of rows per statement. It is small enough to avoid
 // timeouts.
@@ -67,32 +48,16 @@ func (db *DB) Fences(ctx context.Context) (f Fences, err error) {
 // Use it only on a copy that no process uses, and close db afterward.
 // It blocks, and can be repeated after a failure.
 func (db *DB) ClearFences(ctx context.Context) error {
-	store, ok := db.store.(tokenClearer)
-	if !ok {
-		return fmt.Errorf("%w: the store is not a TokenStore", ErrConfig)
-	}
 	if err := db.beginEra(ctx); err != nil {
 		return err
 	}
-	if err := db.clearTokens(ctx, store); err != nil {
+	err := db.eachTokenPage(ctx, func(t *Table, rows []Row) error {
+		return db.store.ClearTokens(ctx, t, rows[0].Key, rows[len(rows)-1].Key)
+	})
+	if err != nil {
 		return err
 	}
 	return identity.Clear(ctx, identity.Of(db))
-}
-
-func (db *DB) clearTokens(ctx context.Context, store tokenClearer) error {
-	if db.owner.Shared() {
-		return db.eachTokenPage(ctx, func(t *Table, rows []Row) error {
-			return store.ClearTokens(ctx, t, rows[0].Key, rows[len(rows)-1].Key)
-		})
-	}
-	const afterAllKeys = "\xff"           // keys are valid UTF-8
-	for _, t := range db.sortedTables() { // the pages would omit the rows without data
-		if err := store.ClearTokens(ctx, t, "", afterAllKeys); err != nil {
-			return fmt.Errorf("orm: fences of %s: %w", t.Name, err)
-		}
-	}
-	return nil
 }
 
 // beginEra makes the history entries after the next Open sort after the stored
@@ -145,16 +110,15 @@ func (db *DB) NoteGeneration(ctx context.Context, generation uint64) error {
 
 // notedGeneration returns the generation in the row of NoteGeneration, or 0.
 func (db *DB) notedGeneration(ctx context.Context) (uint64, error) {
-	store, ok := db.store.(TokenStore)
-	if !ok || len(db.types) == 0 {
+	if len(db.types) == 0 {
 		return 0, nil
 	}
 	table := db.sortedTables()[0]
-	if later, ok := store.(FenceLater); ok && shards.IsMarked(store) { // Tokens would ask all shards
+	if later, ok := db.store.(FenceLater); ok && db.shardFailures != nil { // Tokens would ask all shards
 		row, err := later.Read(ctx, table, generationKey)
 		return row.Token.Generation, ignoreSchemaError(err)
 	}
-	rows, err := store.Tokens(ctx, table, generationKey[:len(generationKey)-1], 1)
+	rows, err := db.store.Tokens(ctx, table, generationKey[:len(generationKey)-1], 1)
 	if err != nil && !errors.Is(err, ErrSchema) {
 		return 0, err
 	}
@@ -176,7 +140,7 @@ func (db *DB) sortedTables() (tables []*Table) {
 func (db *DB) eachTokenPage(ctx context.Context, f func(*Table, []Row) error) error {
 	for _, t := range db.sortedTables() {
 		for after := ""; ; {
-			rows, err := tokens(ctx, db.store, t, after)
+			rows, err := db.store.Tokens(ctx, t, after, tokenPage)
 			if err == nil && len(rows) > 0 {
 				err = f(t, rows)
 			}
@@ -190,11 +154,4 @@ func (db *DB) eachTokenPage(ctx context.Context, f func(*Table, []Row) error) er
 		}
 	}
 	return nil
-}
-
-func tokens(ctx context.Context, store Store, t *Table, after string) ([]Row, error) {
-	if s, ok := store.(TokenStore); ok {
-		return s.Tokens(ctx, t, after, tokenPage)
-	}
-	return store.Find(ctx, t, Query{Limit: tokenPage, After: &Position{Key: after}})
 }

@@ -90,9 +90,6 @@ func (db *DB) historyTables(types []*Type) (tables []*Table, err error) {
 		if t.records == nil {
 			continue
 		}
-		if !db.store.Capabilities().Inserts {
-			return nil, db.noHistoryError(t)
-		}
 		if db.links == nil {
 			db.links = historyTable(journal.LinksTable)
 			tables = append(tables, db.links)
@@ -105,21 +102,6 @@ func (db *DB) historyTables(types []*Type) (tables []*Table, err error) {
 		}
 	}
 	return tables, nil
-}
-
-// checkAtomicHistory follows Migrate, before which a store may not know whether it has AtomicGroups.
-func (db *DB) checkAtomicHistory() error {
-	for _, t := range db.cfg.Types {
-		if t.records != nil && !db.store.Capabilities().AtomicGroups {
-			return db.noHistoryError(t)
-		}
-	}
-	return nil
-}
-
-func (db *DB) noHistoryError(t *Type) error {
-	return fmt.Errorf("%w: %s.%s is tagged history, but the store %T cannot commit entries together with their document; %s, or remove the tag",
-		ErrConfig, t.name, t.marked[0].path, db.store, atomicStoresRemedy)
 }
 
 // encodePublic returns a value as JSON, without its secret fields (H5). It returns nil for nil.

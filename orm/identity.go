@@ -18,7 +18,7 @@ import (
 // identityHolder lets the node and package server reach the identityStore of a DB.
 type identityHolder = identity.Holder
 
-// identityStore implements identity.Database with the operations that every Store has.
+// identityStore implements identity.Database.
 type identityStore struct {
 	db    *DB
 	table *Table
@@ -37,9 +37,19 @@ func (s *identityStore) request(ctx context.Context) (context.Context, context.C
 	return context.WithTimeout(s.conns.Reserve(ctx), identity.RequestTimeout)
 }
 
-func (s *identityStore) Shared() bool {
-	_, ok := s.db.store.(TokenStore)
-	return ok
+func (s *identityStore) Shared() bool { return !s.db.exclusive }
+
+// precheck runs before Open changes a table. A node checks the owner only of a shared store, so precheck refuses
+// an exclusive store that is the source or the incomplete target of a copy.
+func (s *identityStore) precheck(ctx context.Context) error {
+	if identity.HasPrecheck(ctx) || s.Shared() {
+		return identity.Precheck(ctx, s)
+	}
+	record, err := identity.Read(ctx, s)
+	if err != nil {
+		return err
+	}
+	return record.Copy.Refusal()
 }
 
 // DocumentTypes implements docfield.Registry.
@@ -135,7 +145,7 @@ func (s *identityStore) Scan(ctx context.Context) (map[string]identity.Page, err
 	pages := make(map[string]identity.Page)
 	for _, t := range s.db.sortedTables() {
 		request, cancel := context.WithTimeout(ctx, identity.RequestTimeout)
-		rows, err := tokens(request, s.db.store, t, "")
+		rows, err := s.db.store.Tokens(request, t, "", tokenPage)
 		cancel()
 		if err != nil {
 			return nil, fmt.Errorf("orm: fences of %s: %w", t.Name, err)

@@ -75,11 +75,10 @@ func (l *ownLease) isRecent() bool {
 // readOwnLease returns the record, if the row's token shows that it is the one that this DB has written.
 func (s *identityStore) readOwnLease(ctx context.Context) (r identity.Record, unchanged bool, err error) {
 	own := s.lease.get()
-	store, hasTokens := s.db.store.(TokenStore)
-	if !hasTokens || own.data == nil || time.Since(own.readAt) >= fullReadEvery {
+	if own.data == nil || time.Since(own.readAt) >= fullReadEvery {
 		return r, false, nil
 	}
-	rows, err := store.Tokens(ctx, s.table, "", 1) // the row is the first of its table
+	rows, err := s.db.store.Tokens(ctx, s.table, "", 1) // the row is the first of its table
 	if err != nil && !errors.Is(err, ErrSchema) {
 		return r, false, err
 	}

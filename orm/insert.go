@@ -10,12 +10,6 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// CanInsert implements private.DB. A wrapper may expect that each document is loaded and then updated.
-func (p privateDB) CanInsert() bool {
-	bypassesWrapper := p.db.overrides.loadFence || p.db.overrides.save
-	return p.db.swapper != nil && p.db.store.Capabilities().Inserts && !bypassesWrapper
-}
-
 // Insert implements private.DB. It shares a commit with transactions, and is as durable.
 //
 // It needs no fence, because it replaces no row. If an owner's fence has created the row, Insert does nothing.

@@ -24,13 +24,6 @@ func (p privateDB) Store() Store { return p.db.store }
 
 func (p privateDB) HasType(t reflect.Type) bool { return p.db.types[t] != nil }
 
-func (p privateDB) CheckTransactions() error {
-	if p.db.swapper == nil {
-		return noTransactionsError{p.db.store}
-	}
-	return nil
-}
-
 func (p privateDB) Reserve(ctx context.Context) context.Context { return p.db.owner.conns.Reserve(ctx) }
 
 func (p privateDB) Count(ctx context.Context, table *Table, where []Condition) (int64, error) {

@@ -41,8 +41,7 @@ func (s *identityStore) save(ctx context.Context, w Write) error {
 // probeTogether sends the fencedWrite of each table in one request. It reports false if the caller must save each write
 // by itself: to name a refused table, to check those after a locked one, or because a proxy refuses such a request.
 func (s *identityStore) probeTogether(ctx context.Context, tables ...*Table) (decided bool, err error) {
-	mayAddWrites := s.db.overrides.save
-	if mayAddWrites || len(tables) == 0 {
+	if len(tables) == 0 {
 		return false, nil
 	}
 	groups := make([]Group, len(tables))
@@ -101,8 +100,7 @@ func (s *identityStore) CheckTables(ctx context.Context) error {
 // checkAtomicGroups saves a group whose second write is fenced, and refuses a database that applies the first. It
 // finds engines that no store knows. A database gets this test once, before its first owner, because a server may log the failed write.
 func (s *identityStore) checkAtomicGroups(ctx context.Context) error {
-	store, isShared := s.db.store.(TokenStore)
-	if !isShared || !store.Capabilities().AtomicGroups {
+	if !s.Shared() {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(s.conns.Reserve(ctx), 3*identity.RequestTimeout) // for three requests
@@ -116,10 +114,10 @@ func (s *identityStore) checkAtomicGroups(ctx context.Context) error {
 	row.Token.Seq++
 	fenced := fencedWrite(s.table)
 	fenced.Key = identity.Key + ":absent" // stores write in the order of the keys
-	if _, err := store.Save(ctx, []Group{{{Table: s.table, Key: identity.Key, Token: row.Token, Schema: 1, Data: noOwner}, fenced}}); err != nil {
+	if _, err := s.db.store.Save(ctx, []Group{{{Table: s.table, Key: identity.Key, Token: row.Token, Schema: 1, Data: noOwner}, fenced}}); err != nil {
 		return err
 	}
-	stored, err := store.Tokens(ctx, s.table, "", 1)
+	stored, err := s.db.store.Tokens(ctx, s.table, "", 1)
 	if err != nil || len(stored) == 0 || stored[0].Token != row.Token {
 		return err
 	}
@@ -167,11 +165,8 @@ func (s *identityStore) Probe(ctx context.Context, node string) error {
 // permanent errors, because a constraint may refuse only that row.
 func (s *identityStore) checkPrivileges(ctx context.Context) error {
 	for _, t := range s.db.sortedTables() {
-		writes := []Write{fencedWrite(t)}
-		if s.db.store.Capabilities().Inserts {
-			writes = append(writes, Write{Table: t, Key: checkedRow, Schema: 1, Index: t.ZeroIndex(), Mode: Insert})
-		}
-		for _, w := range writes {
+		insert := Write{Table: t, Key: checkedRow, Schema: 1, Index: t.ZeroIndex(), Mode: Insert}
+		for _, w := range []Write{fencedWrite(t), insert} {
 			err := s.save(WithNoLockWait(ctx), w)
 			outage := err != nil && !permanent(err) && !locked(err)
 			if outage || errors.Is(err, identity.ErrForbidden) {
@@ -213,7 +208,7 @@ func (s *identityStore) probeLargeRow(ctx context.Context, node string) error {
 	if err == nil && len(row.Data) < probeBytes { // the row is new, so its load was small
 		_, err = s.db.loadUnowned(ctx, s.table, key)
 	}
-	if err != nil || !s.db.store.Capabilities().Inserts {
+	if err != nil {
 		return err
 	}
 	write.Mode, write.Data = Insert, []byte("{}") // the row exists, so this only needs the privilege

@@ -21,7 +21,7 @@ type forgetful struct {
 }
 
 func (s *forgetful) Capabilities() orm.Capabilities {
-	return orm.Capabilities{AtomicGroups: true, VolatileLoads: true}
+	return orm.Capabilities{VolatileLoads: true, Exclusive: true}
 }
 
 func (s *forgetful) LoadFence(ctx context.Context, t *orm.Table, key string, first orm.Token) (orm.Row, error) {

@@ -24,20 +24,6 @@ import (
 	"github.com/troupe-go/troupe/internal/sleep"
 )
 
-// PurgeStore is a Store that can remove rows without a document, for the types that are ShortLived and for
-// actors that were never stored. With any other store, these rows stay. ShortLived also needs Capabilities.Inserts.
-//
-// A load must return the Schema of the row's last write, also if that was a deletion. It is 0 for a new row.
-type PurgeStore interface {
-	Store
-	// EmptyRows examines up to limit rows whose keys follow after, in the order of their keys. It returns
-	// Key and Token of those without data. next is the last examined key, or "" if there were fewer than limit.
-	EmptyRows(ctx context.Context, table *Table, after string, limit int) (empty []Row, next string, err error)
-	// Purge removes each of the rows that still has its Token and no data. The check and the removal of
-	// a row are atomic with respect to loads and saves.
-	Purge(ctx context.Context, table *Table, rows []Row) error
-}
-
 const (
 	// purgeAfter is the shortest time between the last load or write of a row and its removal.
 	purgeAfter = 24 * time.Hour
@@ -75,7 +61,6 @@ var errPurgeClaimed = errors.New("another node continues the purge")
 // purger purges one table.
 type purger struct {
 	db      *DB
-	store   PurgeStore
 	clock   *clustertime.Clock
 	table   *Table
 	journal *Table // purgeTable
@@ -85,31 +70,15 @@ type purger struct {
 }
 
 // Purges implements private.DB.
-func (p privateDB) Purges() bool {
-	_, hasMethods := p.db.store.(PurgeStore)
-	var remedy string
-	switch {
-	case len(p.db.shortLived) == 0:
-		return false
-	case !hasMethods || !p.db.store.Capabilities().Inserts:
-		remedy = "embed the concrete store in a wrapper, or implement orm.PurgeStore and Capabilities.Inserts"
-	case p.db.overrides.preventsPurge():
-		remedy = passThroughRemedy + "; otherwise override Purge too"
-	default:
-		return true
-	}
-	p.db.log.Warn("orm: the purge is off, so the rows of deleted short-lived documents stay", "store", fmt.Sprintf("%T", p.db.store), "remedy", remedy)
-	return false
-}
+func (p privateDB) Purges() bool { return len(p.db.shortLived) > 0 }
 
 // RunPurge implements private.DB.
 func (p privateDB) RunPurge(ctx context.Context, clock *clustertime.Clock) {
-	store := p.db.store.(PurgeStore)
 	journal := &Table{Name: purgeTable}
 	var purgers []*purger
 	for _, typ := range p.db.cfg.Types {
 		if p.db.shortLived[typ] {
-			purgers = append(purgers, &purger{db: p.db, store: store, clock: clock, table: typ.table, journal: journal})
+			purgers = append(purgers, &purger{db: p.db, clock: clock, table: typ.table, journal: journal})
 		}
 	}
 	// The random part keeps nodes from claiming at the same moment.
@@ -162,7 +131,7 @@ func (p *purger) run(ctx context.Context) error {
 func (p *purger) claim(ctx context.Context) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, purgeTimeout)
 	defer cancel()
-	row, err := findRow(privateDB{p.db}.Reserve(ctx), p.store, p.journal, p.stateKey())
+	row, err := findRow(privateDB{p.db}.Reserve(ctx), p.db.store, p.journal, p.stateKey())
 	if err != nil && !errors.Is(err, ErrSchema) {
 		return false, err
 	}
@@ -205,7 +174,7 @@ func (p *purger) save(ctx context.Context, next time.Time, pages ...Write) error
 	}
 	p.token.Seq++
 	group := append(Group{{Table: p.journal, Key: p.stateKey(), Token: p.token, Schema: 1, Data: data}}, pages...)
-	outcomes, err := p.store.Save(WithLockLimit(ctx, transactionLockLimit), []Group{group})
+	outcomes, err := p.db.store.Save(WithLockLimit(ctx, transactionLockLimit), []Group{group})
 	if err == nil && outcomes[0] != Saved {
 		return errPurgeClaimed
 	}
@@ -223,7 +192,7 @@ func (p *purger) step(ctx context.Context) (done bool, err error) {
 }
 
 func (p *purger) listPage(ctx context.Context) (done bool, err error) {
-	empty, after, err := p.store.EmptyRows(ctx, p.table, p.state.After, purgePage)
+	empty, after, err := p.db.store.EmptyRows(ctx, p.table, p.state.After, purgePage)
 	if err != nil {
 		return false, err
 	}
@@ -253,7 +222,7 @@ func (p *purger) listPage(ctx context.Context) (done bool, err error) {
 
 // removePage removes the rows of the first stored page, or starts the listing if there is none.
 func (p *purger) removePage(ctx context.Context) error {
-	found, err := p.store.Find(ctx, p.journal, Query{After: &Position{Key: p.stateKey()}, Limit: 1})
+	found, err := p.db.store.Find(ctx, p.journal, Query{After: &Position{Key: p.stateKey()}, Limit: 1})
 	if err != nil {
 		return err
 	}
@@ -275,5 +244,5 @@ func (p *purger) removePage(ctx context.Context) error {
 	for i, row := range listed {
 		rows[i] = Row{Key: row.Key, Token: Token{Generation: row.Token[0], Epoch: row.Token[1], Seq: row.Token[2]}}
 	}
-	return p.store.Purge(ctx, p.table, rows)
+	return p.db.store.Purge(ctx, p.table, rows)
 }

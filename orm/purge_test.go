@@ -34,8 +34,6 @@ type purgeCounter struct {
 	failAt atomic.Int64
 }
 
-func (s *purgeCounter) PassesThroughTo() orm.Store { return s.Memory }
-
 func (s *purgeCounter) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {
 	s.finds.Add(1)
 	return s.Memory.Find(ctx, t, q)
@@ -89,13 +87,13 @@ func TestPurgeRemovesOnlyEmptyRowsOfShortLivedTypes(t *testing.T) {
 		require.NoError(t, h.deactivate(t.Context()))
 
 		time.Sleep(day)
-		require.Len(t, store.Tokens("player"), 1202)
+		require.Len(t, store.RowTokens("player"), 1202)
 		time.Sleep(10 * time.Minute)
-		require.Len(t, store.Tokens("player"), 2)
-		require.Contains(t, store.Tokens("player"), "troupe:generation")
+		require.Len(t, store.RowTokens("player"), 2)
+		require.Contains(t, store.RowTokens("player"), "troupe:generation")
 		require.Len(t, store.Documents("player"), 1)
-		require.Len(t, store.Tokens("items"), 4)
-		require.Len(t, store.Tokens("troupe_purge"), 1, "the pages are removed")
+		require.Len(t, store.RowTokens("items"), 4)
+		require.Len(t, store.RowTokens("troupe_purge"), 1, "the pages are removed")
 
 		before := store.finds.Load() + store.listings.Load()
 		time.Sleep(day)
@@ -140,7 +138,7 @@ func TestStandaloneLoadsOfEmptyRowsShareTheirFences(t *testing.T) {
 			loads.Go(func() {
 				h.run(func() {
 					assert.NoError(t, h.doc.LoadKey(t.Context(), h, key))
-					assert.Equal(t, h.doc.Token(), store.memory.Tokens("player")[key], "the load waits for its fence")
+					assert.Equal(t, h.doc.Token(), store.memory.RowTokens("player")[key], "the load waits for its fence")
 				})
 			})
 		}
@@ -180,9 +178,9 @@ func TestPurgeContinuesAfterFailuresOnSeveralNodes(t *testing.T) {
 		startPurge(t, store)
 		time.Sleep(22 * time.Hour)
 		require.EqualValues(t, 4, store.listings.Load(), "a start repeats no listing")
-		require.Len(t, store.Tokens("player"), 1200)
+		require.Len(t, store.RowTokens("player"), 1200)
 		time.Sleep(3 * time.Hour)
-		require.Empty(t, store.Tokens("player"))
+		require.Empty(t, store.RowTokens("player"))
 	})
 }
 
@@ -204,29 +202,12 @@ func TestPurgeFollowsTheReferenceTime(t *testing.T) {
 				time.Sleep(time.Hour)
 				jump(node.clock, 0)
 				time.Sleep(20 * time.Hour)
-				require.Len(t, memory.Tokens("player"), 3)
+				require.Len(t, memory.RowTokens("player"), 3)
 				time.Sleep(5 * time.Hour)
-				require.Empty(t, memory.Tokens("player"))
+				require.Empty(t, memory.RowTokens("player"))
 			})
 		})
 	}
-}
-
-// importingStore stands for a wrapper that fills missing rows from another database.
-type importingStore struct{ *ormtest.Memory }
-
-func (s importingStore) LoadFence(ctx context.Context, t *orm.Table, key string, first orm.Token) (orm.Row, error) {
-	return s.Memory.LoadFence(ctx, t, key, first)
-}
-
-func TestPurgeNeedsTypesAndAStoreThatAllowIt(t *testing.T) {
-	purges := func(store orm.Store, typ *orm.Type) bool {
-		return private.Of(openDB(t, store, orm.Config{Types: []*orm.Type{typ}, Logger: slog.New(slog.DiscardHandler)})).Purges()
-	}
-	require.False(t, purges(ormtest.NewMemory(), playerType))
-	require.False(t, purges(struct{ orm.Store }{ormtest.NewMemory()}, shortLivedType))
-	require.False(t, purges(importingStore{ormtest.NewMemory()}, shortLivedType))
-	require.True(t, purges(struct{ *ormtest.Memory }{ormtest.NewMemory()}, shortLivedType))
 }
 
 func TestTypeWithHistoryIsNeverShortLived(t *testing.T) {

@@ -97,13 +97,9 @@ func (c *schemaCheck) isStored(ctx context.Context, kind string) (bool, error) {
 	return false, nil
 }
 
-// inferOtherTypes adds the game's tables that the build lacks, with their kinds. Only a CopyStore can list them.
+// inferOtherTypes adds the game's tables that the build lacks, with their kinds.
 func (c *schemaCheck) inferOtherTypes(ctx context.Context, known schema.Record) error {
-	lister, ok := c.db.store.(CopyStore)
-	if !ok {
-		return nil
-	}
-	tables, err := lister.ListTables(ctx)
+	tables, err := c.db.store.ListTables(ctx)
 	if err != nil { // it refuses tables that it cannot copy, which must not end a start
 		c.db.log.Debug("orm: cannot search for renamed document types", "err", err)
 		return ctx.Err()

@@ -69,7 +69,7 @@ func (b build) with(cfg orm.Config) build {
 }
 
 // stillOpen keeps a store open for the next build.
-type stillOpen struct{ orm.CopyStore }
+type stillOpen struct{ orm.Store }
 
 func (stillOpen) Close() error { return nil }
 
@@ -183,8 +183,6 @@ type slowStore struct {
 	reads, loads atomic.Int64
 }
 
-func (s *slowStore) PassesThroughTo() orm.Store { return s.Memory }
-
 func (s *slowStore) Find(ctx context.Context, table *orm.Table, q orm.Query) ([]orm.Row, error) {
 	s.reads.Add(1)
 	time.Sleep(time.Millisecond)
@@ -222,7 +220,7 @@ func TestNodesRecordTheirSchemasAtOnce(t *testing.T) {
 		store.reads.Store(0)
 		store.loads.Store(0)
 		startAll(1)
-		require.EqualValues(t, nodes, store.reads.Load(), "an unchanged build reads once")
+		require.EqualValues(t, 2*nodes, store.reads.Load(), "an unchanged build reads the owner and the schema once")
 		require.Zero(t, store.loads.Load(), "and writes nothing")
 	})
 }

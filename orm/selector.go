@@ -59,9 +59,6 @@ func (s selector) Fields(kind troupe.KindInfo) []string {
 
 // Select implements txn.Selector.
 func (s selector) Select(kind troupe.KindInfo, document reflect.Type, where []FindOption) (txn.Selection, error) {
-	if s.db.swapper == nil {
-		return txn.Selection{}, noTransactionsError{s.db.store}
-	}
 	types := s.typesOf(kind)
 	if !slices.ContainsFunc(types, (*Type).hasOutbox) {
 		return txn.Selection{}, fmt.Errorf("%w: kind %q has no orm.Doc field whose document has an orm.Outbox; a job stores its receipts there", ErrConfig, kind.Name)

@@ -13,18 +13,6 @@ import (
 	"github.com/troupe-go/troupe/orm/internal/shards"
 )
 
-// shardFailuresOf returns nil for a store that has no shards.
-func shardFailuresOf(store Store) shards.Failures {
-	for range maxWrappers {
-		wrapper, wraps := store.(PassThroughStore)
-		if !wraps || shards.IsMarked(store) {
-			break
-		}
-		store = wrapper.PassesThroughTo()
-	}
-	return shards.FailuresOf(store)
-}
-
 // OnFailedShard implements private.Documents.
 func (p privateDB) OnFailedShard(actor troupe.Ref) bool {
 	failures := p.db.shardFailures

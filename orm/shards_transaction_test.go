@@ -19,11 +19,12 @@ type scriptedStore struct {
 }
 
 func (*scriptedStore) Capabilities() Capabilities {
-	return Capabilities{AtomicGroups: true, Exclusive: true}
+	return Capabilities{Exclusive: true}
 }
-func (*scriptedStore) Migrate(context.Context, []*Table) error            { return nil }
-func (*scriptedStore) Find(context.Context, *Table, Query) ([]Row, error) { return nil, nil }
-func (*scriptedStore) Close() error                                       { return nil }
+func (*scriptedStore) Migrate(context.Context, []*Table) error                    { return nil }
+func (*scriptedStore) Find(context.Context, *Table, Query) ([]Row, error)         { return nil, nil }
+func (*scriptedStore) Tokens(context.Context, *Table, string, int) ([]Row, error) { return nil, nil }
+func (*scriptedStore) Close() error                                               { return nil }
 
 func (s *scriptedStore) Save(_ context.Context, groups []Group) ([]Outcome, error) {
 	if len(s.errs) == 0 {

@@ -17,7 +17,7 @@ import (
 // that have no document, 24 to 48 hours after their last use. It never removes a document, and a key can be
 // used again at any time.
 //
-// The purge reads all keys of the table once a day, and needs a PurgeStore. The type must have no history.
+// The purge reads all keys of the table once a day. The type must have no history.
 func ShortLived() TypeOption { return func(t *Type) { t.shortLived = true } }
 
 func (t *Type) checkShortLived() error {

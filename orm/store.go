@@ -23,8 +23,7 @@
 //     row that already carries the token counts as saved.
 //   - O4: A document is clean only if the store has confirmed exactly the state in memory.
 //     Otherwise, including after an unknown outcome, it is dirty.
-//   - O5: Each owner has at most one write in flight. Its documents are written in one group, which
-//     is atomic if the store supports that.
+//   - O5: Each owner has at most one write in flight. Its documents are written in one atomic group.
 //   - O6: A deleted document keeps its token, so a stale owner cannot restore it.
 //   - O7: A value that cannot be stored unchanged is refused with the path of its field. It is
 //     never altered silently. Stored members that the type has no field for are written back.
@@ -39,10 +38,13 @@ package orm
 import (
 	"context"
 	"fmt"
+
+	"github.com/troupe-go/troupe/orm/internal/shards"
 )
 
 // Store is a database that stores documents with fencing tokens. It is safe for concurrent use. DB
 // calls it; applications do not. Every Store must pass the test suite in package ormtest.
+// All features of troupe need only these methods, so a wrapper can embed the interface.
 //
 // A Store must distinguish permanent from transient errors:
 //
@@ -59,8 +61,7 @@ import (
 // groups that repeatedly fail with an error of the last kind, but that takes longer, and the other
 // groups wait meanwhile. The case Refused of ormtest.Run tests writes that databases reject.
 type Store interface {
-	// Capabilities returns the features and limits of the store. It does not block. AtomicGroups may
-	// become true with the first Migrate, if it depends on the server.
+	// Capabilities returns the properties and limits of the store. It does not block.
 	Capabilities() Capabilities
 
 	// Migrate creates missing tables, columns and indexes, and fills new columns with
@@ -72,7 +73,7 @@ type Store interface {
 	// LoadFence installs the fence of first in the row and returns the row, in one atomic step
 	// (O1). A missing row is created without data. The returned token is LoadToken of the row's
 	// previous token and first. LoadFence fails with a FencedError if CanLoad does not allow the
-	// load.
+	// load. The row has the Schema of its last write, also if that was a deletion, and 0 if it is new.
 	//
 	// A fence of generation 0 must be durable when LoadFence returns: on a standalone node only the
 	// load number distinguishes owners, so a number must never be issued twice. A database crash
@@ -81,22 +82,61 @@ type Store interface {
 	LoadFence(ctx context.Context, table *Table, key string, first Token) (Row, error)
 
 	// Save applies groups, each write subject to Token.CanWrite, and returns one outcome per group.
-	// If it returns an error, the outcome of every group is unknown. No two groups contain the same
-	// row.
+	// It applies a group completely or not at all. If it returns an error, the outcome of every group
+	// is unknown. No two groups contain the same row.
 	Save(ctx context.Context, groups []Group) ([]Outcome, error)
+
+	// SwapToken sets the token of a row to next if the row carries was or next. It returns the
+	// token that the row carries afterward, which is zero for a missing row. The swap is atomic with
+	// respect to Save. If SwapToken returns next, the swap is as durable as a Save: no crash may
+	// allow a write that the swap has excluded.
+	//
+	// An actor uses it to resolve a transaction whose outcome it has not learned
+	// (docs/contributing/design/transactions.md).
+	SwapToken(ctx context.Context, table *Table, key string, was, next Token) (Token, error)
 
 	// Find returns the rows with data that match q, in q's order. Check calls it without Migrate,
 	// for a Table that has only its Name.
 	Find(ctx context.Context, table *Table, q Query) ([]Row, error)
 
+	// Count returns the number of rows with data that match all conditions. It uses an index if
+	// possible.
+	Count(ctx context.Context, table *Table, where []Condition) (int64, error)
+
+	// Tokens returns Key and Token of up to limit rows whose keys follow after, in the order of
+	// their keys. It includes rows without data.
+	Tokens(ctx context.Context, table *Table, after string, limit int) ([]Row, error)
+
+	// ClearTokens sets the zero Token in the rows with keys from first to last whose generation is
+	// not 0.
+	ClearTokens(ctx context.Context, table *Table, first, last string) error
+
+	// EmptyRows examines up to limit rows whose keys follow after, in the order of their keys. It returns
+	// Key and Token of those without data. next is the last examined key, or "" if there were fewer than limit.
+	EmptyRows(ctx context.Context, table *Table, after string, limit int) (empty []Row, next string, err error)
+
+	// Purge removes each of the rows that still has its Token and no data (O8, O9). The check and the
+	// removal of a row are atomic with respect to loads and saves.
+	Purge(ctx context.Context, table *Table, rows []Row) error
+
+	// ListTables returns the Name and Columns of all tables, ordered by name. It omits a column that
+	// Migrate would have to fill. It works without Migrate.
+	ListTables(ctx context.Context) ([]*Table, error)
+
+	// ScanRows returns up to limit rows of a table, including those without data, in the order of their keys. It
+	// begins behind after.Key, or at the first row if after is nil. It ends early with the row that brings the data to
+	// MaxScanBytes. Each row has the form of the Insert that would create it. It works without Migrate.
+	ScanRows(ctx context.Context, table *Table, after *Position, limit int) ([]Write, error)
+
 	// Close releases the store. Calls in progress may fail.
 	Close() error
 }
 
+// MaxScanBytes is the size of the data at which Store.ScanRows ends a page.
+const MaxScanBytes = 2 << 20
+
 // Capabilities describe a Store.
 type Capabilities struct {
-	// AtomicGroups is true if a group is applied completely or not at all.
-	AtomicGroups bool
 	// Writers is the useful number of concurrent Save calls. Zero means 1.
 	Writers int
 	// MaxBatchBytes limits the data of one Save call. Zero means no limit.
@@ -105,15 +145,17 @@ type Capabilities struct {
 	// The first group of an owner then writes all of its documents, so none is saved unless all of
 	// their fences survived.
 	VolatileLoads bool
-	// Inserts is true if Save supports the modes Insert and Remove. History needs them, together
-	// with AtomicGroups.
-	Inserts bool
 	// InstallCreates is true if FenceLater.Install creates missing rows. On a standalone node, the load of
-	// a new document is then only a read. DB ignores it for a wrapper that overrides LoadFence or Install.
+	// a new document is then only a read.
 	InstallCreates bool
-	// Exclusive is true if only one process can open the database at a time. Such a store needs no
-	// heartbeats, and so no TokenStore.
+	// Exclusive is true if only one process can open the database at a time. Nodes then write no
+	// heartbeats.
 	Exclusive bool
+	// Self is nil, or the FenceLater store itself, as a comparable value. A wrapper inherits a Self that differs
+	// from it. Each load that finds no document then calls the wrapper's LoadFence, which may supply one.
+	Self Store
+	// Shards reports the failed shards of the MongoDB store. Other stores leave it nil.
+	Shards shards.Failures
 }
 
 // Table describes where the documents of one type are kept.
@@ -213,8 +255,7 @@ type Write struct {
 	Schema int
 	Data   []byte
 	Index  []any
-	// Mode is Update, unless the store has Capabilities.Inserts.
-	Mode WriteMode
+	Mode   WriteMode
 }
 
 // WriteMode is the operation of a Write. Only an Update can be fenced. The other writes of a fenced
@@ -224,7 +265,7 @@ type WriteMode uint8
 const (
 	// Update replaces a row that has been loaded, subject to Token.CanWrite.
 	Update WriteMode = iota
-	// Insert creates a row with data. It does nothing if the key exists, so it can be repeated (O3).
+	// Insert creates a row, with or without data. It does nothing if the key exists, so it can be repeated (O3).
 	Insert
 	// Remove deletes a row that Insert has created, if it exists. It uses only Table and Key.
 	Remove
@@ -241,8 +282,7 @@ const (
 	// Saved means that every write of the group is in the database, from this call or from an
 	// earlier call with the same tokens (O3).
 	Saved Outcome = iota + 1
-	// Fenced means that a newer owner has loaded one of the rows. If the store has AtomicGroups, no
-	// write of the group is applied.
+	// Fenced means that a newer owner has loaded one of the rows. No write of the group is applied.
 	Fenced
 )
 

@@ -119,9 +119,6 @@ func (db *DB) checkNoOutage() error {
 
 // admitTransaction refuses a transaction that cannot commit, or would probably have to be resolved.
 func (db *DB) admitTransaction(ctx context.Context) error {
-	if db.swapper == nil {
-		return fmt.Errorf("%w: %w", troupe.ErrBadConfig, noTransactionsError{db.store})
-	}
 	if err := db.checkNoOutage(); err != nil {
 		return err
 	}
@@ -141,21 +138,6 @@ func (db *DB) checkTimeLeft(left time.Duration) error {
 	}
 	return nil
 }
-
-const atomicStoresRemedy = "use bolt, SQLite, PostgreSQL or MySQL, or run MongoDB as a replica set"
-
-// noTransactionsError is an ErrConfig for a store without transactions.
-type noTransactionsError struct{ store Store }
-
-func (e noTransactionsError) Error() string {
-	reason := "it does not implement orm.TokenSwapper; a wrapper must embed the concrete store instead of orm.Store"
-	if !e.store.Capabilities().AtomicGroups {
-		reason = "it cannot write several documents atomically; " + atomicStoresRemedy
-	}
-	return fmt.Sprintf("the store %T does not support transactions: %s", e.store, reason)
-}
-
-func (noTransactionsError) Unwrap() error { return ErrConfig }
 
 // awaitFences waits until the rows of all documents carry the owner's tokens (O1).
 func (p *participant) awaitFences(ctx context.Context) error {
@@ -277,7 +259,7 @@ func (p *participant) swap(ctx context.Context, b *binding, was, next Token) (To
 	pauses := backoff.Backoff{Min: db.cfg.RetryMin, Max: min(db.cfg.RetryMax, maxResolvePause)}
 	for first, down := true, false; ctx.Err() == nil; first = false {
 		attempt, stop := context.WithTimeout(WithNoLockWait(ctx), db.cfg.SaveTimeout)
-		now, err := db.swapper.SwapToken(attempt, b.typ.table, b.key, was, next)
+		now, err := db.store.SwapToken(attempt, b.typ.table, b.key, was, next)
 		stop()
 		if err == nil || permanent(err) || ctx.Err() != nil {
 			return now, err
@@ -309,7 +291,7 @@ func (p *participant) CheckFences(ctx context.Context) {
 		}
 		// No row carries the token of a write that is not committed, so this swap only reads.
 		b := w.doc
-		row, err := u.db.swapper.SwapToken(WithNoLockWait(ctx), b.typ.table, b.key, b.token, b.token)
+		row, err := u.db.store.SwapToken(WithNoLockWait(ctx), b.typ.table, b.key, b.token, b.token)
 		switch {
 		case ctx.Err() != nil:
 			return

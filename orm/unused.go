@@ -64,7 +64,7 @@ func (b *binding) isInUse() bool { return !b.unused || b.exists }
 // mayBeUnknown reports whether owner has loaded only rows that it would remove. It runs on the owner's turn.
 func (db *DB) mayBeUnknown(owner Owner) bool {
 	key, err := db.keyOf(owner.Ref())
-	if err != nil || db.purger == nil {
+	if err != nil {
 		return false
 	}
 	db.mu.Lock()
@@ -76,7 +76,7 @@ func (db *DB) mayBeUnknown(owner Owner) bool {
 // removeUnusedRows starts the removal for an owner that writes nothing more. An owner with a document keeps
 // all of its rows, or else each of its activations would have to create the empty ones again.
 func (u *unit) removeUnusedRows() {
-	if u.db.purger != nil && len(u.docs) > 0 && !slices.ContainsFunc(u.docs, (*binding).isInUse) {
+	if len(u.docs) > 0 && !slices.ContainsFunc(u.docs, (*binding).isInUse) {
 		u.db.removals.add(u.db, u.docs)
 	}
 }
@@ -161,7 +161,7 @@ func (db *DB) removeRows(table *Table, rows []Row) error {
 	for page := range slices.Chunk(rows, purgePage) {
 		for attempt := 1; ; attempt++ {
 			ctx, cancel := context.WithTimeout(db.ctx, removalTimeout)
-			err := db.purger.Purge(ctx, table, page)
+			err := db.store.Purge(ctx, table, page)
 			cancel()
 			if err == nil {
 				break

@@ -80,7 +80,7 @@ func (w *donors) create(id int64) {
 	}))
 }
 
-func (w *donors) rows() []string { return slices.Sorted(maps.Keys(w.store.Tokens("donor"))) }
+func (w *donors) rows() []string { return slices.Sorted(maps.Keys(w.store.RowTokens("donor"))) }
 
 func TestUnknownActorLeavesNoRow(t *testing.T) {
 	withDonorCluster(t, func(t *testing.T, w *donorCluster) {
@@ -179,7 +179,7 @@ func TestStaleOwnerCannotWriteAfterTheRemovalOfItsRow(t *testing.T) {
 					stale, visitor := load(1), load(2)
 					visitor.run(visitor.end)
 					time.Sleep(time.Second)
-					require.Empty(t, store.memory.Tokens("player"))
+					require.Empty(t, store.memory.RowTokens("player"))
 					if isCreatedAgain {
 						require.NoError(t, load(3).saveNote("new"))
 					}
@@ -214,7 +214,7 @@ func TestRemovalIsRepeatedAndPrecedesClose(t *testing.T) {
 		time.Sleep(time.Minute)
 		last.run(last.end)
 		require.NoError(t, db.Close(t.Context()))
-		require.Empty(t, store.memory.Tokens("player"))
+		require.Empty(t, store.memory.RowTokens("player"))
 	})
 }
 
@@ -229,7 +229,7 @@ func TestStoredActorKeepsItsEmptyRows(t *testing.T) {
 			h.run(h.end)
 			time.Sleep(time.Second)
 		}
-		require.Len(t, store.memory.Tokens(itemsType.Table().Name), 1)
+		require.Len(t, store.memory.RowTokens(itemsType.Table().Name), 1)
 		require.EqualValues(t, 2, store.requests.Load(), "one read for each document, and no removal")
 	})
 }
@@ -253,6 +253,6 @@ func TestUnsavedDocumentWithHistoryKeepsItsRow(t *testing.T) {
 			})
 		}
 		time.Sleep(time.Second)
-		require.Len(t, store.Tokens("ledger"), 1, "the token orders the entries of the second owner")
+		require.Len(t, store.RowTokens("ledger"), 1, "the token orders the entries of the second owner")
 	})
 }

@@ -26,7 +26,6 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/docfield"
-	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -45,7 +44,6 @@ type changed struct{ Set string }
 // coordinator is the actor that stores a set's record and files. Its key is the set's name.
 type coordinator struct {
 	troupe.Actor
-	private.PartialSaves   // the files are saved before the record names them, and erased afterward
 	docfield.MayBeUnloaded // without a database
 
 	doc orm.Doc[record]

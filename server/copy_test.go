@@ -121,7 +121,6 @@ func TestCopyRefusals(t *testing.T) {
 		{"typo.db new.db", 1, "typo.db is missing or empty"},
 		{"data/game.db used.db", 1, "the target used.db has been used: its table counter has rows"},
 		{"data/game.db redis://ann:secret@host/0", 2, `unknown scheme "redis"`},
-		{"data/game.db shared://ann:secret@host/game", 2, "database shared://host/game: orm: bad configuration: the store *storetest.Shared is not an orm.CopyStore"},
 	} {
 		requireTyped(t, dir, "copy-database "+c.args, c.status, c.want)
 	}

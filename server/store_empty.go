@@ -17,7 +17,7 @@ import (
 // checkNotLeftBehind refuses a start on which all players would start without their data. It makes no request unless a file
 // may be an embedded store. name is that of the store's database.
 func (s *Server) checkNotLeftBehind(ctx context.Context, store orm.Store, name string, types []*orm.Type) error {
-	_, isShared := store.(orm.TokenStore)
+	isShared := !store.Capabilities().Exclusive
 	files := s.formerFiles(name, isShared)
 	mayBeFormerFile := name == nameOfCustomStore && !isShared
 	if len(files) == 0 || mayBeFormerFile {

@@ -9,7 +9,8 @@ import (
 	"slices"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/internal/identity"
+	"github.com/troupe-go/troupe/internal/unclosed"
 	"github.com/troupe-go/troupe/orm/bolt"
 	"github.com/troupe-go/troupe/server"
 )
@@ -57,14 +58,16 @@ func (c *Cluster) makeServer(i int, test troupe.Config) (*troupe.Node, error) {
 	if c.cfg.Kinds != nil {
 		cfg.Kinds = slices.Concat(cfg.Kinds, c.cfg.Kinds(i))
 	}
-	cfg.Offline, cfg.Store, cfg.DataDir = true, shareStore(c.cfg.Store), filepath.Join(c.dataDir, c.Name(i))
+	cfg.Offline, cfg.Store, cfg.DataDir = true, unclosed.Store(c.cfg.Store), filepath.Join(c.dataDir, c.Name(i))
 	cfg.Dev, cfg.DB.CheckNoHistory = true, true
 	cfg.TLSCert, cfg.TLSKey, cfg.AdminTLS, cfg.AdminTokens = "", "", false, ""
 	cfg.Parts = append(slices.Clone(cfg.Parts), server.Part{Name: "troupetest", Configure: func(_ context.Context, s *server.Server) error {
 		s.Share(c.queue)
 		return nil
 	}})
-	s, err := server.New(context.Background(), cfg)
+	// The test's store takes part in no copy, and a node may start while the test makes that store fail.
+	unchecked := identity.WithPrecheck(context.Background(), func(identity.Database) error { return nil })
+	s, err := server.New(unchecked, cfg)
 	if err != nil {
 		return nil, fmt.Errorf("assemble the server: %w", err)
 	}
@@ -87,73 +90,3 @@ func processOf(n *troupe.Node) process {
 	}
 	return n
 }
-
-// shareStore returns a view of store that a node's database can close without closing the store.
-func shareStore(store orm.Store) orm.Store {
-	shared := withoutClose(store)
-	purges, ok := store.(purger)
-	if !ok {
-		return shared
-	}
-	switch s := shared.(type) {
-	case sharedLaterSwapStore:
-		return struct {
-			sharedLaterSwapStore
-			purger
-		}{s, purges}
-	case sharedLaterStore:
-		return struct {
-			sharedLaterStore
-			purger
-		}{s, purges}
-	case sharedSwapStore:
-		return struct {
-			sharedSwapStore
-			purger
-		}{s, purges}
-	}
-	return struct {
-		sharedStore
-		purger
-	}{sharedStore{store}, purges}
-}
-
-// purger has the methods that orm.PurgeStore adds to a store.
-type purger interface {
-	EmptyRows(ctx context.Context, table *orm.Table, after string, limit int) (empty []orm.Row, next string, err error)
-	Purge(ctx context.Context, table *orm.Table, rows []orm.Row) error
-}
-
-func withoutClose(store orm.Store) orm.Store {
-	if both, ok := store.(laterSwapper); ok {
-		return sharedLaterSwapStore{both}
-	}
-	if later, ok := store.(orm.FenceLater); ok {
-		return sharedLaterStore{later}
-	}
-	if swapper, ok := store.(orm.TokenSwapper); ok {
-		return sharedSwapStore{swapper}
-	}
-	return sharedStore{store}
-}
-
-type sharedStore struct{ orm.Store }
-
-func (sharedStore) Close() error { return nil }
-
-type sharedLaterStore struct{ orm.FenceLater }
-
-func (sharedLaterStore) Close() error { return nil }
-
-type sharedSwapStore struct{ orm.TokenSwapper }
-
-func (sharedSwapStore) Close() error { return nil }
-
-type laterSwapper interface {
-	orm.FenceLater
-	orm.TokenSwapper
-}
-
-type sharedLaterSwapStore struct{ laterSwapper }
-
-func (sharedLaterSwapStore) Close() error { return nil }

@@ -193,11 +193,11 @@ type remoteDB struct {
 	record *record
 }
 
-var _ orm.TokenSwapper = (*remoteDB)(nil)
+var _ orm.Store = (*remoteDB)(nil)
 
-// Capabilities implements orm.Store.
+// Capabilities implements orm.Store. Exclusive turns off the heartbeats, which have no table here.
 func (*remoteDB) Capabilities() orm.Capabilities {
-	return orm.Capabilities{AtomicGroups: true, Writers: 2, Inserts: true}
+	return orm.Capabilities{Writers: 2, Exclusive: true}
 }
 
 // Migrate implements orm.Store; the database process has done it.
@@ -269,9 +269,40 @@ func (d *remoteDB) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome,
 	return out, err
 }
 
-// SwapToken implements orm.TokenSwapper.
+// SwapToken implements orm.Store.
 func (d *remoteDB) SwapToken(ctx context.Context, t *orm.Table, key string, was, next orm.Token) (orm.Token, error) {
 	a, err := d.ask(ctx, "/swap", swapRequest{t.Name, key, was, next})
 	d.record.swapped(a.Row.Token, next)
 	return a.Row.Token, err
+}
+
+// Tokens implements orm.Store, for the rows that Find returns.
+func (d *remoteDB) Tokens(ctx context.Context, t *orm.Table, after string, limit int) ([]orm.Row, error) {
+	return d.Find(ctx, t, orm.Query{Limit: limit, After: &orm.Position{Key: after}})
+}
+
+// Purge implements orm.Store. It keeps the rows, because the database process checks that the token of a row only grows.
+func (*remoteDB) Purge(context.Context, *orm.Table, []orm.Row) error { return nil }
+
+// EmptyRows is not needed by the game.
+func (*remoteDB) EmptyRows(context.Context, *orm.Table, string, int) ([]orm.Row, string, error) {
+	return nil, "", errors.ErrUnsupported
+}
+
+// Count is not needed by the game.
+func (*remoteDB) Count(context.Context, *orm.Table, []orm.Condition) (int64, error) {
+	return 0, errors.ErrUnsupported
+}
+
+// ClearTokens is not needed by the game.
+func (*remoteDB) ClearTokens(context.Context, *orm.Table, string, string) error {
+	return errors.ErrUnsupported
+}
+
+// ListTables is not needed by the game.
+func (*remoteDB) ListTables(context.Context) ([]*orm.Table, error) { return nil, errors.ErrUnsupported }
+
+// ScanRows is not needed by the game.
+func (*remoteDB) ScanRows(context.Context, *orm.Table, *orm.Position, int) ([]orm.Write, error) {
+	return nil, errors.ErrUnsupported
 }

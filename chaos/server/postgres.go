@@ -97,7 +97,12 @@ type counted struct {
 	record *record
 }
 
-func (c counted) PassesThroughTo() orm.Store { return c.Store }
+// Capabilities implements orm.Store. The node sends the same requests as without the wrapper.
+func (c counted) Capabilities() orm.Capabilities {
+	can := c.Store.Capabilities()
+	can.Self = nil
+	return can
+}
 
 var _ orm.FenceLater = counted{}
 
@@ -116,7 +121,7 @@ func (c counted) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, e
 	return out, err
 }
 
-// SwapToken implements orm.TokenSwapper.
+// SwapToken implements orm.Store.
 func (c counted) SwapToken(ctx context.Context, t *orm.Table, key string, was, next orm.Token) (orm.Token, error) {
 	now, err := c.Store.SwapToken(ctx, t, key, was, next)
 	c.record.swapped(now, next)

@@ -149,7 +149,7 @@ func TestWrongCodesAreLimitedAndWriteNothing(t *testing.T) {
 		time.Sleep(6 * time.Second)
 		requireRefused(t, eve.JoinParty(ctx, "0000000000"), room.ErrNoParty)
 		requireRefused(t, eve.JoinParty(ctx, "0000000000"), room.ErrTooManyAttempts)
-		assert.Len(t, w.store.Tokens("troupe_room"), 1)
+		assert.Len(t, w.store.RowTokens("troupe_room"), 1)
 
 		time.Sleep(6 * time.Second)
 		require.NoError(t, eve.JoinParty(ctx, code))

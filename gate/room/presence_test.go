@@ -223,9 +223,9 @@ func TestRoomRestsUntilItsTimeout(t *testing.T) {
 		}
 		time.Sleep(2 * time.Minute)
 		require.Zero(t, w.Node(0).Active("table"))
-		tokens := w.store.Tokens("troupe_room")
+		tokens := w.store.RowTokens("troupe_room")
 		time.Sleep(10 * time.Minute)
-		assert.Equal(t, tokens, w.store.Tokens("troupe_room"), "a room at rest is neither loaded nor written")
+		assert.Equal(t, tokens, w.store.RowTokens("troupe_room"), "a room at rest is neither loaded nor written")
 
 		// Three days of downtime postpone the timeout.
 		w.Stop(0)

@@ -30,12 +30,12 @@ func TestRowsOfDeletedRoomsArePurged(t *testing.T) {
 	testlevel.Landing(t, "a simulation")
 	inWorld(t, 1, func(t *testing.T, w *world) {
 		w.openAndAbandon("first")
-		require.Len(t, w.store.Tokens("race"), 1)
+		require.Len(t, w.store.RowTokens("race"), 1)
 		for _, days := range []time.Duration{1, 2} {
 			w.setReference(days * 25 * time.Hour)
 			time.Sleep(2 * time.Minute)
 		}
-		require.Empty(t, w.store.Tokens("race"))
+		require.Empty(t, w.store.RowTokens("race"))
 	})
 }
 

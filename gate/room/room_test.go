@@ -139,7 +139,7 @@ func TestOpenChecksItsArguments(t *testing.T) {
 		} {
 			require.ErrorIs(t, err, troupe.ErrBadArguments)
 		}
-		assert.Empty(t, w.store.Tokens("troupe_room"))
+		assert.Empty(t, w.store.RowTokens("troupe_room"))
 		require.NoError(t, w.open("race", "key", "", many[:256]...))
 	})
 }
@@ -210,7 +210,7 @@ func TestSpectatorsAreLimited(t *testing.T) {
 		for _, wrong := range [][2]string{{"race", "other"}, {"player", "first"}, {"", ""}, {"race", "a\x00"}} {
 			requireRefused(t, first.Look(ctx, wrong[0], wrong[1]), room.ErrNoRoom)
 		}
-		assert.Len(t, w.store.Tokens("troupe_room"), 1, "a wrong key leaves no row")
+		assert.Len(t, w.store.RowTokens("troupe_room"), 1, "a wrong key leaves no row")
 	})
 }
 

@@ -16,7 +16,7 @@ import (
 // Database is the source or the target of a copy. One goroutine at a time may use it.
 type Database struct {
 	name  string
-	store orm.CopyStore
+	store orm.Store
 	db    *orm.DB // without types
 	owner identity.Database
 	// record is as last read or written.
@@ -27,16 +27,12 @@ type Database struct {
 
 // Open takes ownership of store, also if it fails. name is for messages, and must not have a password. Open changes nothing.
 func Open(ctx context.Context, store orm.Store, name string) (*Database, error) {
-	raw, ok := store.(orm.CopyStore)
-	if !ok {
-		return nil, errors.Join(fmt.Errorf("%w: the store %T is not an orm.CopyStore", orm.ErrConfig, store), store.Close())
-	}
 	anyOwner := identity.WithPrecheck(ctx, func(identity.Database) error { return nil })
 	db, err := orm.Open(anyOwner, store, orm.Config{Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		return nil, errors.Join(err, store.Close())
 	}
-	d := &Database{name: name, store: raw, db: db, owner: identity.Of(db)}
+	d := &Database{name: name, store: store, db: db, owner: identity.Of(db)}
 	if err := d.readRecord(ctx); err != nil {
 		return nil, errors.Join(err, d.Close(ctx))
 	}

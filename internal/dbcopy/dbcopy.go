@@ -87,9 +87,6 @@ func (j *Job) continues() bool {
 
 // check returns the tables of the source, or a refusal.
 func (j *Job) check(ctx context.Context) ([]*orm.Table, error) {
-	if !j.Target.store.Capabilities().Inserts {
-		return nil, fmt.Errorf("%w: the store of %s lacks Capabilities.Inserts", orm.ErrConfig, j.Target.name)
-	}
 	tables, err := j.Source.tables(ctx)
 	if err != nil || j.continues() {
 		return tables, err

@@ -39,11 +39,7 @@ func newStore(t *testing.T) *testStore {
 func (*testStore) Close() error { return nil }
 
 func (*testStore) Capabilities() orm.Capabilities {
-	return orm.Capabilities{AtomicGroups: true, Inserts: true}
-}
-
-func (s *testStore) Tokens(ctx context.Context, t *orm.Table, after string, limit int) ([]orm.Row, error) {
-	return s.Find(ctx, t, orm.Query{Limit: limit, After: &orm.Position{Key: after}})
+	return orm.Capabilities{}
 }
 
 func (s *testStore) Save(ctx context.Context, groups []orm.Group) (outcomes []orm.Outcome, err error) {

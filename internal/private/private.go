@@ -30,17 +30,6 @@ func (h Holder[T]) held() T { return h.methods }
 // Of returns the private methods of a value that embeds a Holder.
 func Of[T any](owner interface{ held() T }) T { return owner.held() }
 
-// PartialSaves is embedded by an actor that stays correct if a crash saves only some of its documents.
-type PartialSaves struct{}
-
-func (PartialSaves) allowsPartialSaves() {}
-
-// AllowsPartialSaves reports whether an actor embeds PartialSaves.
-func AllowsPartialSaves(actor any) bool {
-	_, ok := actor.(interface{ allowsPartialSaves() })
-	return ok
-}
-
 // OwnRollbacks is embedded by rooms. Their state is too large to compare after each command, and they have their own rules for panics.
 type OwnRollbacks struct{}
 
@@ -80,7 +69,7 @@ type DB[Store, Table, Row, Condition, FindOption any] interface {
 	Store() Store
 	// HasType reports whether a Go type is registered as a document.
 	HasType(t reflect.Type) bool
-	// Count is orm.CountStore.Count for any store.
+	// Count is Store.Count. It lets the store prepare the table for faster counts.
 	Count(ctx context.Context, table *Table, where []Condition) (int64, error)
 	// Reserve returns a context for short periodic requests, which then use the connection of the node's heartbeats.
 	// On an idle server, they would otherwise open a connection each time.
@@ -94,20 +83,16 @@ type DB[Store, Table, Row, Condition, FindOption any] interface {
 	// SwapRow writes a row, and creates a missing table. It reports false if MayReplace has refused, or if
 	// another writer has interfered. It limits its wait for a row lock as a transaction does.
 	SwapRow(ctx context.Context, table *Table, next UnownedRow) (bool, error)
-	// CheckTransactions returns an error that names the remedy if the store has no transactions.
-	CheckTransactions() error
-	// CanInsert reports whether the store supports Insert.
-	CanInsert() bool
 	// Insert stores the document that doc points to for an actor that has no row, without activating the
 	// actor. It does nothing if the actor has a row, so the caller must read the result. The document gets
 	// no history entry.
 	Insert(ctx context.Context, ref troupe.Ref, doc any) error
-	// Purges reports whether the DB has short-lived types, and a store that can remove their rows. It warns if the store cannot.
+	// Purges reports whether the DB has short-lived types, whose rows without a document are removed.
 	Purges() bool
 	// RunPurge removes these rows until ctx ends. It requires Purges. All nodes can run it.
 	RunPurge(ctx context.Context, clock *clustertime.Clock)
 	// SaveLater starts a save of an actor's changed documents, and adds rows to the same commit. It needs
-	// Capabilities.Inserts, and a changed document, whose fence covers the rows. Call it on the actor's turn.
+	// a changed document, whose fence covers the rows. Call it on the actor's turn.
 	// It blocks only while an earlier write is in flight.
 	//
 	// done is called once, on any goroutine, and must not block. After an error the activation writes

@@ -4,6 +4,7 @@
 package storetest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -20,7 +21,7 @@ var (
 	ErrReadOnly = errors.New("the database is read-only")
 )
 
-// Shared is one process's connection to a database. It is an orm.TokenStore, so nodes keep their lease in it.
+// Shared is one process's connection to a database. It is not Exclusive, so nodes keep their lease in it.
 type Shared struct {
 	*ormtest.Memory
 	// Down makes all requests fail, and ReadOnly those that write.
@@ -29,12 +30,12 @@ type Shared struct {
 	MaxBytes atomic.Int64
 	// FailedLoadTime is how long LoadFence waits before it fails, in nanoseconds.
 	FailedLoadTime atomic.Int64
-	// Standby, unless it is nil, answers Find in place of the database.
+	// Standby, unless it is nil, answers Find and Tokens in place of the database.
 	Standby atomic.Pointer[ormtest.Memory]
 }
 
-// PassesThroughTo implements orm.PassThroughStore.
-func (s *Shared) PassesThroughTo() orm.Store { return s.Memory }
+// Capabilities implements orm.Store.
+func (*Shared) Capabilities() orm.Capabilities { return orm.Capabilities{} }
 
 // New returns a connection to a new database.
 func New() *Shared { return &Shared{Memory: ormtest.NewMemory()} }
@@ -80,18 +81,13 @@ func (s *Shared) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row
 	if err := s.fault(false); err != nil {
 		return nil, err
 	}
-	if standby := s.Standby.Load(); standby != nil {
-		return standby.Find(ctx, t, q)
-	}
-	return s.Memory.Find(ctx, t, q)
+	return cmp.Or(s.Standby.Load(), s.Memory).Find(ctx, t, q)
 }
 
-// Tokens implements orm.TokenStore, for the rows with data.
+// Tokens implements orm.Store.
 func (s *Shared) Tokens(ctx context.Context, t *orm.Table, after string, limit int) ([]orm.Row, error) {
-	return s.Find(ctx, t, orm.Query{Limit: limit, After: &orm.Position{Key: after}})
-}
-
-// ClearTokens is not supported.
-func (*Shared) ClearTokens(context.Context, *orm.Table, string, string) error {
-	return errors.ErrUnsupported
+	if err := s.fault(false); err != nil {
+		return nil, err
+	}
+	return cmp.Or(s.Standby.Load(), s.Memory).Tokens(ctx, t, after, limit)
 }

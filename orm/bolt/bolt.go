@@ -167,7 +167,7 @@ var _ orm.Store = (*Store)(nil)
 
 // Capabilities implements orm.Store.
 func (s *Store) Capabilities() orm.Capabilities {
-	return orm.Capabilities{AtomicGroups: true, Writers: 1, Inserts: true, Exclusive: true}
+	return orm.Capabilities{Writers: 1, Exclusive: true}
 }
 
 // Close closes the file.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// The access to rows without their document types, for the commands copy-database and dev-copy.
+// The access to rows without their document types, for the command copy-database.
 
 package bolt
 
@@ -16,9 +16,7 @@ import (
 	"github.com/troupe-go/troupe/orm/internal/listing"
 )
 
-var _ orm.CopyStore = (*Store)(nil)
-
-// ListTables implements orm.CopyStore.
+// ListTables implements orm.Store.
 func (s *Store) ListTables(context.Context) (tables []*orm.Table, err error) {
 	err = s.db.View(func(tx *bbolt.Tx) error {
 		return tx.ForEach(func(bucket []byte, _ *bbolt.Bucket) error {
@@ -50,7 +48,7 @@ func describe(tx *bbolt.Tx, name string) (*orm.Table, *table) {
 	return t, tab
 }
 
-// ScanRows implements orm.CopyStore. It reads only the file, and so omits the fences in memory.
+// ScanRows implements orm.Store. It reads only the file, and so omits the fences in memory.
 func (s *Store) ScanRows(ctx context.Context, t *orm.Table, after *orm.Position, limit int) (page []orm.Write, err error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
@@ -91,42 +89,4 @@ func scanRows(tx *bbolt.Tx, t *orm.Table, after []byte, limit int) (page []orm.W
 		page, size = append(page, w), size+len(w.Data)
 	}
 	return page, nil
-}
-
-// ClearTokens is orm.TokenStore.ClearTokens, for a file with a copy of a cluster's database.
-func (s *Store) ClearTokens(ctx context.Context, t *orm.Table, first, last string) error {
-	tab, err := s.table(t)
-	if err != nil {
-		return err
-	}
-	return s.byPage(ctx, func(tx *bbolt.Tx, after []byte) ([]byte, error) {
-		return clearPage(tx.Bucket(tab.rows), after, storedKey(first), storedKey(last))
-	})
-}
-
-// clearPage clears the tokens of one page of rows that follow after. It returns the last key, or nil at the end of the range.
-func clearPage(rows *bbolt.Bucket, after, first, last []byte) (end []byte, err error) {
-	cleared := make(map[string][]byte)
-	cur, size := rows.Cursor(), 0
-	key, raw := cur.Seek(first)
-	if after != nil {
-		key, raw = behind(cur, after)
-	}
-	for ; key != nil && bytes.Compare(key, last) <= 0 && size < refillBytes; key, raw = cur.Next() {
-		rec, err := parseRecord(raw)
-		if err != nil {
-			return nil, fmt.Errorf("%q: %w", key, err)
-		}
-		if rec.token.Generation != 0 {
-			rec.token = orm.Token{}
-			cleared[string(key)] = rec.append(nil)
-		}
-		end, size = bytes.Clone(key), size+len(raw)
-	}
-	for key, raw := range cleared { // afterward, because a write invalidates the cursor
-		if err := rows.Put([]byte(key), raw); err != nil {
-			return nil, err
-		}
-	}
-	return end, nil
 }

@@ -13,9 +13,7 @@ import (
 	"github.com/troupe-go/troupe/orm/internal/share"
 )
 
-var _ orm.CountStore = (*Store)(nil)
-
-// Count implements orm.CountStore. It scans the index range of the first condition other than Ne,
+// Count implements orm.Store. It scans the index range of the first condition other than Ne,
 // or the whole table if there is no such condition.
 func (s *Store) Count(ctx context.Context, t *orm.Table, where []orm.Condition) (n int64, err error) {
 	tab, err := s.table(t)

@@ -12,9 +12,7 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-var _ orm.PurgeStore = (*Store)(nil)
-
-// EmptyRows implements orm.PurgeStore. It omits the rows that have only a fence in memory.
+// EmptyRows implements orm.Store. It omits the rows that have only a fence in memory.
 func (s *Store) EmptyRows(ctx context.Context, t *orm.Table, after string, limit int) (empty []orm.Row, next string, err error) {
 	tab, err := s.table(t)
 	if err != nil {
@@ -59,7 +57,7 @@ func (tab *table) emptyRows(tx *bbolt.Tx, after string, limit int) (empty []orm.
 // errOnlyInMemory rolls back a purge that changes nothing in the file, because a commit would wait for the disk.
 var errOnlyInMemory = errors.New("the rows have only fences in memory")
 
-// Purge implements orm.PurgeStore.
+// Purge implements orm.Store.
 func (s *Store) Purge(ctx context.Context, t *orm.Table, rows []orm.Row) error {
 	tab, err := s.table(t)
 	if err != nil {

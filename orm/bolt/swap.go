@@ -10,9 +10,7 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-var _ orm.TokenSwapper = (*Store)(nil)
-
-// SwapToken implements orm.TokenSwapper. Like a load, it writes nothing to the file: every write
+// SwapToken implements orm.Store. Like a load, it writes nothing to the file: every write
 // that the swap excludes ends with this process.
 func (s *Store) SwapToken(ctx context.Context, t *orm.Table, key string, was, next orm.Token) (orm.Token, error) {
 	tab, err := s.table(t)

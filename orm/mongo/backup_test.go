@@ -7,7 +7,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -22,14 +21,8 @@ func TestBackupAndRestore(t *testing.T) {
 	guide, err := os.ReadFile("../../docs/operate/mongodb.md")
 	require.NoError(t, err)
 	blocks := regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(string(guide), -1)
-	require.Len(t, blocks, 3)
-	t.Run("replica set", func(t *testing.T) { backUpAndRestore(t, startReplicaSet(t, 1), blocks[0][1], blocks[2][1]) })
-	t.Run("standalone", func(t *testing.T) {
-		backUpAndRestore(t, startStandalone(t), blocks[1][1], strings.Replace(blocks[2][1], "--oplogReplay", "", 1))
-	})
-}
-
-func backUpAndRestore(t *testing.T, d *deployment, backUp, restore string) {
+	require.Len(t, blocks, 2)
+	d, backUp, restore := startReplicaSet(t, 1), blocks[0][1], blocks[1][1]
 	run := func(command string) {
 		cmd := exec.Command("bash", "-c", command)
 		cmd.Dir = d.procs.Dir

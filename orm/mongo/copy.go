@@ -18,9 +18,7 @@ import (
 	"github.com/troupe-go/troupe/orm/internal/listing"
 )
 
-var _ orm.CopyStore = (*Store)(nil)
-
-// ListTables implements orm.CopyStore.
+// ListTables implements orm.Store.
 func (s *Store) ListTables(ctx context.Context) (tables []*orm.Table, err error) {
 	if err := s.beforeRead(ctx); err != nil {
 		return nil, err
@@ -43,7 +41,7 @@ func (s *Store) ListTables(ctx context.Context) (tables []*orm.Table, err error)
 	return tables, nil
 }
 
-// ScanRows implements orm.CopyStore.
+// ScanRows implements orm.Store.
 func (s *Store) ScanRows(ctx context.Context, t *orm.Table, after *orm.Position, limit int) (page []orm.Write, err error) {
 	p, err := s.placeToRead(ctx, &orm.Table{Name: t.Name})
 	if err != nil {

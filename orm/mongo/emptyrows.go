@@ -17,8 +17,6 @@ import (
 	"github.com/troupe-go/troupe/orm/internal/emptyrows"
 )
 
-var _ orm.PurgeStore = (*Store)(nil)
-
 var withoutData = bson.E{Key: "data", Value: bson.D{{Key: "$exists", Value: false}}}
 
 // keysOnly is a projection that replaces the document by a short text.
@@ -77,7 +75,7 @@ func (t cleanedTable) Blank(ctx context.Context, keys []string) error {
 	return t.store.write(ctx, t.table, models)
 }
 
-// EmptyRows implements orm.PurgeStore.
+// EmptyRows implements orm.Store.
 func (s *Store) EmptyRows(ctx context.Context, t *orm.Table, after string, limit int) (empty []orm.Row, next string, err error) {
 	page, err := cleanedTable{s, t}.Keys(ctx, orm.Query{After: &orm.Position{Key: after}, Limit: limit})
 	if err != nil {
@@ -87,7 +85,7 @@ func (s *Store) EmptyRows(ctx context.Context, t *orm.Table, after string, limit
 	return empty, next, nil
 }
 
-// Purge implements orm.PurgeStore.
+// Purge implements orm.Store.
 func (s *Store) Purge(ctx context.Context, t *orm.Table, rows []orm.Row) error {
 	p, err := s.migratedPlace(t)
 	if err != nil || len(rows) == 0 {

@@ -15,10 +15,7 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-var (
-	_ orm.FenceLater   = (*Store)(nil)
-	_ orm.TokenSwapper = (*Store)(nil)
-)
+var _ orm.FenceLater = (*Store)(nil)
 
 // Read implements orm.FenceLater.
 func (s *Store) Read(ctx context.Context, t *orm.Table, key string) (row orm.Row, err error) {
@@ -136,7 +133,7 @@ func (s *Store) install(ctx context.Context, c *mongo.Collection, fences []orm.I
 	return nil
 }
 
-// SwapToken implements orm.TokenSwapper. The swap waits for a transaction that has written the row.
+// SwapToken implements orm.Store. The swap waits for a transaction that has written the row.
 func (s *Store) SwapToken(ctx context.Context, t *orm.Table, key string, was, next orm.Token) (now orm.Token, err error) {
 	p, err := s.migratedPlace(t)
 	if err != nil {

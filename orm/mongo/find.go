@@ -50,6 +50,35 @@ func (s *Store) find(ctx context.Context, t *orm.Table, q orm.Query, withEmpty b
 	return s.query(ctx, p, share.Find(t, q), selection{filter: filter, sort: sort, projection: projection, limit: q.Limit, by: by})
 }
 
+// Count implements orm.Store. The server reads each matching row, because no index shows whether it has data.
+func (s *Store) Count(ctx context.Context, t *orm.Table, where []orm.Condition) (n int64, err error) {
+	p, err := s.placeToRead(ctx, t)
+	if err != nil {
+		return 0, err
+	}
+	q := orm.Query{Where: where}
+	if len(where) > 0 {
+		q.OrderBy = where[0].Column // selects its index instead of that of the keys
+	}
+	filter, err := filterOf(p, t, q, false)
+	if err != nil {
+		return 0, err
+	}
+	if home := p.queryHome(ctx); home != "" {
+		filter = append(filter, bson.E{Key: "h", Value: home})
+	}
+	class := share.Scan(t, where)
+	if err := s.share.Enter(ctx, class); err != nil {
+		return 0, err
+	}
+	defer s.share.Leave(class)
+	err = s.request(ctx, s.tableTarget(ctx, p), func(ctx context.Context) (err error) {
+		n, err = p.c.CountDocuments(ctx, filter)
+		return err
+	})
+	return n, err
+}
+
 // selection has the arguments of the command find.
 type selection struct {
 	filter, sort, projection bson.D

@@ -17,8 +17,8 @@
 //	 c: a marker that makes a repeated write wait for a majority,
 //	 ix_...: one field per indexed field, MinKey after a deletion}
 //
-// On a replica set, the documents of one owner are written in one transaction. A standalone server
-// has no transactions, so it can save them in part.
+// The documents of one owner are written in one transaction. The store therefore needs a replica set,
+// which may have one member, or a sharded cluster.
 //
 // A new database on a sharded cluster has all types in one collection. Each document there also has
 // t, the name of its type, and the shard key h. Its _id is "type/key". See docs/operate/sharding.md.
@@ -43,7 +43,6 @@ import (
 	"github.com/troupe-go/troupe/internal/loglimit"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/internal/conns"
-	"github.com/troupe-go/troupe/orm/internal/shards"
 	"github.com/troupe-go/troupe/orm/internal/share"
 )
 
@@ -60,8 +59,6 @@ type Options struct {
 
 // Store is a document store on MongoDB.
 type Store struct {
-	shardsMarker
-
 	uri    string
 	client *mongo.Client
 	db     *mongo.Database
@@ -96,10 +93,8 @@ type Store struct {
 	logLimit loglimit.Limiter
 }
 
-// shardsMarker keeps the embedded field unexported.
-type shardsMarker = shards.Marker
-
 // Open returns a store on the server that uri names. It does not wait for the connection.
+// The first request, which orm.Open makes, fails with orm.ErrConfig if the server is a standalone one.
 // Regardless of uri, writes use journaled majority acknowledgment, and reads go to the primary.
 func Open(uri string, opts Options) (*Store, error) {
 	if opts.Prefix == "" {
@@ -115,7 +110,6 @@ func Open(uri string, opts Options) (*Store, error) {
 		return nil, fmt.Errorf("orm/mongo: %w", err)
 	}
 	s := &Store{uri: uri, client: client, opts: opts, membership: membership, direct: connection.Direct != nil && *connection.Direct}
-	s.shardsMarker = shards.NewMarker(failures{s})
 	s.share, s.slots = share.New(poolSize(connection)), newSlots(poolSize(connection))
 	s.swaps = conns.NewSlots(max(1, s.slots.Size()/4))
 	name := opts.Database
@@ -159,10 +153,9 @@ func poolSize(connection *options.ClientOptions) int {
 
 var _ orm.Store = (*Store)(nil)
 
-// Capabilities implements orm.Store. AtomicGroups depends on the server, and is false before the first
-// Migrate or Find.
+// Capabilities implements orm.Store.
 func (s *Store) Capabilities() orm.Capabilities {
-	return orm.Capabilities{AtomicGroups: s.server.Load().hasTransactions(), Writers: s.opts.Writers, MaxBatchBytes: 16 << 20, Inserts: true}
+	return orm.Capabilities{Writers: s.opts.Writers, MaxBatchBytes: 16 << 20, Self: s, Shards: failures{s}}
 }
 
 // Close closes all connections. It waits at most 2 s for an unreachable server.

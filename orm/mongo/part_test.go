@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	"github.com/troupe-go/troupe/leaderboard"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/mongo"
 	"github.com/troupe-go/troupe/server"
@@ -22,17 +21,8 @@ func TestPartReportsBadURL(t *testing.T) {
 	require.NotContains(t, err.Error(), "secret")
 }
 
-func TestLeaderboardsNeedAReplicaSet(t *testing.T) {
-	err := server.Run(t.Context(), server.Config{
-		Database: startStandalone(t).url(), DataDir: t.TempDir(), HTTP: "off", AdminHTTP: "off",
-		Parts: []server.Part{mongo.Part(mongo.Options{}), leaderboard.Part(leaderboard.Config{Boards: map[leaderboard.Board]leaderboard.Rules{"top": {}}})},
-	})
-	require.ErrorIs(t, err, server.ErrConfig)
-	require.ErrorContains(t, err, "run MongoDB as a replica set")
-}
-
 func TestPartPrintsTheDatabaseInUse(t *testing.T) {
-	uri := startStandalone(t).url()
+	uri := startReplicaSet(t, 1).url()
 	for _, test := range []struct{ path, option, want string }{
 		{"/staging", "", "/staging"}, {"/staging", "game", "/game"}, {"", "", "/troupe"},
 	} {

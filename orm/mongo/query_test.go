@@ -20,11 +20,11 @@ import (
 
 func TestLoadsPassQueries(t *testing.T) {
 	for _, conns := range []int{2, 100} {
-		d := newDeployment(t, mongod(t), 1, "--setParameter", "enableTestCommands=1") // a fail point cannot change while it blocks
+		d := startReplicaSet(t, 1, "--setParameter", "enableTestCommands=1") // a fail point cannot change while it blocks
 		database := randomName()
 		s := open(t, withPath(t, d.url(), database, fmt.Sprint("maxPoolSize=", conns)), mongo.Options{Database: database})
 		querytest.Crowd(t, s, conns >= 3, func(table *orm.Table) {
-			stall := bson.M{"failCommands": bson.A{"find"}, "namespace": database + ".doc_" + table.Name, "blockConnection": true, "blockTimeMS": 60_000}
+			stall := bson.M{"failCommands": bson.A{"find", "aggregate"}, "namespace": database + ".doc_" + table.Name, "blockConnection": true, "blockTimeMS": 60_000}
 			command := bson.D{{Key: "configureFailPoint", Value: "failCommand"}, {Key: "mode", Value: "alwaysOn"}, {Key: "data", Value: stall}}
 			require.NoError(t, d.command(d.hosts[0], command).Err())
 		})
@@ -35,7 +35,7 @@ func TestQueriesSkipDeletedDocuments(t *testing.T) {
 	type match struct {
 		Due int64 `orm:"index"`
 	}
-	d, database, typ, ctx := startStandalone(t), randomName(), orm.Document[match]("match"), t.Context()
+	d, database, typ, ctx := startReplicaSet(t, 1), randomName(), orm.Document[match]("match"), t.Context()
 	store := open(t, d.url(), mongo.Options{Database: database})
 	db, err := orm.Open(ctx, store, orm.Config{Types: []*orm.Type{typ}})
 	require.NoError(t, err)

@@ -16,7 +16,7 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// Save implements orm.Store. It uses a transaction if a group needs one and the server has them. Each
+// Save implements orm.Store. It uses a transaction if a group needs one. Each
 // shard commits its own groups, so some groups can be saved after an error. None is saved in part.
 func (s *Store) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
 	for _, g := range groups {
@@ -43,7 +43,7 @@ func (s *Store) save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, er
 	if isBulkInsert(groups) {
 		save = s.insertInBulk
 	}
-	if s.server.Load().hasTransactions() && slices.ContainsFunc(groups, hasSeveralWrites) {
+	if slices.ContainsFunc(groups, hasSeveralWrites) {
 		save = s.saveAtomically
 	}
 	finish := s.unblock(ctx)
@@ -65,12 +65,8 @@ func (s *Store) apply(ctx context.Context, groups []orm.Group) ([]orm.Outcome, e
 			}
 		}
 	}
-	updateAll := s.updateEach
-	if h := s.server.Load(); len(all) > 1 && !h.hasTransactions() && h.hasBulkWrite() {
-		updateAll = s.updateAtOnce
-	}
 	behind := make(map[*orm.Write]bool)
-	if err := updateAll(ctx, all, behind); err != nil {
+	if err := s.updateEach(ctx, all, behind); err != nil {
 		return nil, err
 	}
 	out := make([]orm.Outcome, len(groups))
@@ -110,28 +106,6 @@ func (s *Store) updateEach(ctx context.Context, all updates, behind map[*orm.Wri
 		if res.MatchedCount == int64(len(writes)) {
 			continue
 		}
-		if err := s.unapplied(ctx, writes, behind); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// updateAtOnce is updateEach with a single command. That is not atomic, but the server finishes the
-// command if this node crashes.
-func (s *Store) updateAtOnce(ctx context.Context, all updates, behind map[*orm.Write]bool) error {
-	var models []mongo.ClientBulkWrite
-	for c, writes := range all {
-		for _, w := range writes {
-			model := mongo.NewClientUpdateOneModel().SetFilter(s.writable(w)).SetUpdate(update(w))
-			models = append(models, mongo.ClientBulkWrite{Database: s.db.Name(), Collection: c.Name(), Model: model})
-		}
-	}
-	res, err := s.client.BulkWrite(ctx, models, options.ClientBulkWrite().SetOrdered(false))
-	if err != nil || res.MatchedCount == int64(len(models)) {
-		return classify(err)
-	}
-	for _, writes := range all {
 		if err := s.unapplied(ctx, writes, behind); err != nil {
 			return err
 		}

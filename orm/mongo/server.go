@@ -20,26 +20,22 @@ import (
 
 // hello is the server's description of itself.
 type hello struct {
-	Writable    bool   `bson:"isWritablePrimary"`
-	ReplicaSet  string `bson:"setName"`
-	Message     string `bson:"msg"`
-	WireVersion int    `bson:"maxWireVersion"`
+	Writable   bool   `bson:"isWritablePrimary"`
+	ReplicaSet string `bson:"setName"`
+	Message    string `bson:"msg"`
 	// shared is true if the database has the shared layout.
 	shared bool
 }
 
 func (h *hello) isRouter() bool { return h != nil && h.Message == "isdbgrid" }
 
-// hasTransactions reports whether the server is a member of a replica set, or a router of shards.
-func (h *hello) hasTransactions() bool {
-	return h.isRouter() || h != nil && h.ReplicaSet != ""
-}
-
-// hasBulkWrite reports whether one command can write to several collections, as of MongoDB 8.0.
-func (h *hello) hasBulkWrite() bool { return h.WireVersion >= 25 }
+var errStandalone = fmt.Errorf("orm/mongo: %w: the server is a standalone MongoDB, which has no transactions; "+
+	"convert it to a replica set of one member, which keeps its data: restart mongod with --replSet game "+
+	"(with access control, also --keyFile), run rs.initiate() in mongosh, and start the game again "+
+	"(see docs/operate/mongodb.md)", orm.ErrConfig)
 
 var errNotPrimary = errors.New("orm/mongo: the server is not the primary of its replica set; " +
-	"wait for its election, or list the members in the URL and remove directConnection")
+	"run rs.initiate() if the set is new, wait for its election, or list the members in the URL and remove directConnection")
 
 // watchMembership returns a context that ends, with the remedy as its cause, if no server of the URL belongs to the
 // URL's replica set. The driver drops such servers for good, and its requests then wait for a timeout.
@@ -53,7 +49,7 @@ func watchMembership(connection *options.ClientOptions) context.Context {
 		droppedLast := len(e.PreviousDescription.Servers) > 0 && len(e.NewDescription.Servers) == 0
 		if isReplicaSet && droppedLast {
 			end(fmt.Errorf("orm/mongo: %w: the URL has replicaSet=%s, but none of its servers is a member of that replica set; "+
-				"remove the option if they are routers (mongos) or a standalone server, or else correct the name", orm.ErrConfig, *connection.ReplicaSet))
+				"remove the option if they are routers (mongos), convert a standalone server (see docs/operate/mongodb.md), or else correct the name", orm.ErrConfig, *connection.ReplicaSet))
 		}
 	}})
 	return ctx
@@ -82,6 +78,9 @@ func (s *Store) examine(ctx context.Context) error {
 	h, err := s.askPrimary(ctx)
 	if err != nil {
 		return err
+	}
+	if !h.isRouter() && h.ReplicaSet == "" {
+		return errStandalone
 	}
 	if err := s.checkMoved(ctx); err != nil {
 		return fmt.Errorf("orm/mongo: %w", err)

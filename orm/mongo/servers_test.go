@@ -59,8 +59,6 @@ func newDeployment(t *testing.T, program string, servers int, flags ...string) *
 	return d
 }
 
-func startStandalone(t *testing.T) *deployment { return newDeployment(t, mongod(t), 1) }
-
 func startReplicaSet(t *testing.T, members int, flags ...string) *deployment {
 	return newReplicaSet(t, mongod(t), members, flags...)
 }
@@ -123,22 +121,21 @@ func (d *deployment) primary() (primary string) {
 
 func (d *deployment) url() string { return "mongodb://" + strings.Join(d.hosts, ",") }
 
-// onEachServer runs a test on the server of TROUPE_TEST_MONGO, or else on both types of deployment.
-func onEachServer(t *testing.T, test func(t *testing.T, uri string)) {
+// onServer runs a test on the server of TROUPE_TEST_MONGO, or else on a new replica set of one member.
+func onServer(t *testing.T, test func(t *testing.T, uri string)) {
 	if uri := os.Getenv("TROUPE_TEST_MONGO"); uri != "" {
 		test(t, uri)
 		return
 	}
-	t.Run("standalone", func(t *testing.T) { test(t, startStandalone(t).url()) })
-	t.Run("replica set", func(t *testing.T) { test(t, startReplicaSet(t, 1).url()) })
+	test(t, startReplicaSet(t, 1).url())
 }
 
-// onAnyServer is onEachServer for the landing check, which sets no variable. It then starts one server with the mongod
-// in PATH. That server is a replica set, because a standalone server has no transactions.
+// onAnyServer is onServer for the landing check, which sets no variable. It then starts one server with the mongod
+// in PATH.
 func onAnyServer(t *testing.T, test func(t *testing.T, uri string)) {
 	isNamed := os.Getenv("TROUPE_TEST_MONGO") != "" || os.Getenv("TROUPE_TEST_MONGOD") != ""
 	if isNamed || testing.Short() {
-		onEachServer(t, test)
+		onServer(t, test)
 		return
 	}
 	program, err := exec.LookPath("mongod")

@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -18,7 +17,6 @@ import (
 	driver "go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
-	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/internal/limittest"
 	"github.com/troupe-go/troupe/orm/mongo"
@@ -37,7 +35,7 @@ func TestConformance(t *testing.T) {
 
 // TestFaults needs a URL with one host.
 func TestFaults(t *testing.T) {
-	onEachServer(t, func(t *testing.T, uri string) {
+	onServer(t, func(t *testing.T, uri string) {
 		// Without directConnection, the driver asks the server for its address, and bypasses the proxy.
 		u, err := url.Parse(withPath(t, uri, randomName(), "directConnection=true", "newDatabase=true"))
 		require.NoError(t, err)
@@ -61,7 +59,7 @@ func TestFaults(t *testing.T) {
 
 // TestDatabaseOfURL: two URLs are two databases, and the documents of earlier releases are not overlooked.
 func TestDatabaseOfURL(t *testing.T) {
-	uri, table := startStandalone(t).url(), ormtest.Table()
+	uri, table := startReplicaSet(t, 1).url(), ormtest.Table()
 	// loads opens a store, and returns how often it has loaded a document.
 	loads := func(database string, parameters ...string) (uint64, error) {
 		s := open(t, withPath(t, uri, database, parameters...), mongo.Options{})
@@ -115,7 +113,6 @@ func TestFailover(t *testing.T) {
 		primary, table := d.primary(), ormtest.Table()
 		s := open(t, "mongodb://"+primary+"/game?directConnection=true", mongo.Options{})
 		require.NoError(t, s.Migrate(t.Context(), []*orm.Table{table}))
-		require.True(t, s.Capabilities().AtomicGroups)
 		require.NoError(t, d.command(primary, bson.D{{Key: "replSetStepDown", Value: 600}, {Key: "force", Value: true}}).Err())
 
 		_, err := s.Find(t.Context(), table, orm.Query{Limit: 1})
@@ -191,7 +188,7 @@ func TestAbandonedTransaction(t *testing.T) {
 
 // TestLostNodeSavesAllOrNothing cuts a node off after each reply of a save with two collections.
 func TestLostNodeSavesAllOrNothing(t *testing.T) {
-	onEachServer(t, func(t *testing.T, uri string) {
+	onServer(t, func(t *testing.T, uri string) {
 		u, err := url.Parse(withPath(t, uri, randomName(), "directConnection=true", "newDatabase=true", "retryWrites=false"))
 		require.NoError(t, err)
 		tables, successor := []*orm.Table{ormtest.Table(), ormtest.Table()}, open(t, u.String(), mongo.Options{})
@@ -223,45 +220,4 @@ func TestLostNodeSavesAllOrNothing(t *testing.T) {
 			proxy.Down(true)
 		}
 	})
-}
-
-// importingStore is a wrapper from before the store had Read.
-type importingStore struct {
-	*mongo.Store
-	loaded *sync.Map
-}
-
-func (s importingStore) LoadFence(ctx context.Context, t *orm.Table, key string, first orm.Token) (orm.Row, error) {
-	s.loaded.Store(key, true)
-	return s.Store.LoadFence(ctx, t, key, first)
-}
-
-type counter struct {
-	troupe.Actor
-	doc orm.Doc[struct{ N int }]
-}
-
-func (c *counter) OnActivate(ctx context.Context) error { return c.doc.Load(ctx, c) }
-
-func (c *counter) Add(ctx context.Context) error {
-	c.doc.Data.N++
-	return c.doc.Save(ctx)
-}
-
-func TestWrapperSeesEveryLoad(t *testing.T) {
-	store := importingStore{open(t, startStandalone(t).url(), mongo.Options{}), new(sync.Map)}
-	db, err := orm.Open(t.Context(), store, orm.Config{Types: []*orm.Type{orm.Document[struct{ N int }]("counter")}})
-	require.NoError(t, err)
-	defer func() { require.NoError(t, db.Close(t.Context())) }()
-	for range 2 {
-		node, err := troupe.New(troupe.Config{CallTimeout: patience})
-		require.NoError(t, err)
-		troupe.Provide(node, db)
-		require.NoError(t, node.Register(troupe.Virtual[counter]("counter")))
-		require.NoError(t, node.Start(t.Context()))
-		require.NoError(t, node.Call(t.Context(), troupe.ID("counter", 1), "Add", nil))
-		require.NoError(t, node.Stop(t.Context()))
-		_, seen := store.loaded.LoadAndDelete("counter/1")
-		require.True(t, seen)
-	}
 }

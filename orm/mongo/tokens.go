@@ -11,9 +11,7 @@ import (
 	"github.com/troupe-go/troupe/orm/internal/share"
 )
 
-var _ orm.TokenStore = (*Store)(nil)
-
-// Tokens implements orm.TokenStore.
+// Tokens implements orm.Store.
 func (s *Store) Tokens(ctx context.Context, t *orm.Table, after string, limit int) ([]orm.Row, error) {
 	if err := s.beforeRead(ctx); err != nil {
 		return nil, err
@@ -26,7 +24,7 @@ func (s *Store) Tokens(ctx context.Context, t *orm.Table, after string, limit in
 	return s.query(ctx, p, share.Tokens(t, limit), page)
 }
 
-// ClearTokens implements orm.TokenStore.
+// ClearTokens implements orm.Store.
 func (s *Store) ClearTokens(ctx context.Context, t *orm.Table, first, last string) error {
 	p, err := s.migratedPlace(t)
 	if err != nil {

@@ -136,9 +136,6 @@ func commit(ctx context.Context, session *mongo.Session) error {
 // transaction of a crashed node, and so its locks, for a minute or more. The caller passes the error of
 // its write to finish, which adds the reason if no transaction could be rolled back.
 func (s *Store) unblock(ctx context.Context) (finish func(error) error) {
-	if !s.server.Load().hasTransactions() {
-		return func(err error) error { return err }
-	}
 	ctx, cancel := context.WithCancel(mongo.NewSessionContext(ctx, nil)) // the write is using its session
 	var running sync.WaitGroup
 	var failure error

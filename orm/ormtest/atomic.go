@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/unclosed"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -48,12 +49,12 @@ func (s *shopper) Buy(ctx context.Context, note string, soldOut bool) error {
 	})
 }
 
-// testAtomicHandlers runs atomic handlers, which every store supports.
+// testAtomicHandlers runs atomic handlers.
 func testAtomicHandlers(t *testing.T, open Open) {
 	const maxBytes = 4096
 	ctx, store, typ := t.Context(), open(t), orm.Document[purseData]("p_"+randomName())
 	messages := orm.Document[wrapperspb.Int64Value]("m_" + randomName())
-	db, err := orm.Open(ctx, unclosed{store}, orm.Config{Types: []*orm.Type{typ, messages}, Logger: quiet(), MaxDocBytes: maxBytes})
+	db, err := orm.Open(ctx, unclosed.Store(store), orm.Config{Types: []*orm.Type{typ, messages}, Logger: quiet(), MaxDocBytes: maxBytes})
 	if err != nil {
 		t.Fatal(err)
 	}

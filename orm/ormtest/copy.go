@@ -3,7 +3,6 @@
 package ormtest
 
 import (
-	"errors"
 	"fmt"
 	"math"
 	"reflect"
@@ -14,13 +13,10 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// testCopyStore inserts rows as the command copy-database does, and reads them without their type.
-func testCopyStore(t *testing.T, open Open) {
+// testCopy inserts rows as the command copy-database does, and reads them without their type.
+func testCopy(t *testing.T, open Open) {
 	f := newFixture(t, open)
-	store, ok := f.store.(orm.CopyStore)
-	if !ok || !store.Capabilities().Inserts {
-		t.Skip("the store is not a CopyStore with Inserts")
-	}
+	store := f.store
 	var want []orm.Write
 	insert := func(key string, data []byte, index ...any) {
 		token := orm.Token{Generation: uint64(len(want)), Epoch: math.MaxInt64, Seq: 7 << 32}
@@ -37,7 +33,7 @@ func testCopyStore(t *testing.T, open Open) {
 		insert(fmt.Sprint("é", i), large, int64(i), 1.5, "large")
 	}
 
-	f.expectListed(store)
+	f.expectListed()
 	var got []orm.Write
 	var pages []int
 	for after, limit := (*orm.Position)(nil), 1; len(got) <= len(want); limit = 100 {
@@ -83,11 +79,8 @@ func (f *fixture) insertOverlappingPages() {
 }
 
 // expectListed looks for the fixture's table and its columns in the result of ListTables.
-func (f *fixture) expectListed(store orm.CopyStore) {
-	tables, err := store.ListTables(f.ctx)
-	if errors.Is(err, errors.ErrUnsupported) {
-		f.t.Skip(err)
-	}
+func (f *fixture) expectListed() {
+	tables, err := f.store.ListTables(f.ctx)
 	at := slices.IndexFunc(tables, func(t *orm.Table) bool { return t.Name == f.table.Name })
 	if at < 0 {
 		f.t.Fatalf("ListTables: got %d tables without %s, and the error %v", len(tables), f.table.Name, err)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/unclosed"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -20,20 +21,12 @@ type member struct {
 	Outbox orm.Outbox
 }
 
-type unclosedStore struct{ orm.CountStore }
-
-func (unclosedStore) Close() error { return nil }
-
 // testFindDeleted checks that orm.Find, orm.Count and DB.Read omit the rows that deleted documents
 // keep for their outboxes.
 func testFindDeleted(t *testing.T, open Open) {
 	typ := orm.Document[member]("m_" + randomName())
 	f := &fixture{t: t, ctx: t.Context(), store: open(t), table: typ.Table()}
-	var store orm.Store = &lateStore{Store: f.store} // which does not close the store
-	if counting, ok := f.store.(orm.CountStore); ok {
-		store = unclosedStore{counting}
-	}
-	db, err := orm.Open(f.ctx, store, orm.Config{Types: []*orm.Type{typ}, Logger: quiet()})
+	db, err := orm.Open(f.ctx, unclosed.Store(f.store), orm.Config{Types: []*orm.Type{typ}, Logger: quiet()})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -45,9 +45,8 @@ func (c *faultClerk) Add(ctx context.Context) (int64, error) {
 }
 
 // RunFaults runs actors against a server behind a Proxy that injects network faults. It checks that
-// no acknowledged save is lost, that counters never decrease and, if the store has AtomicGroups,
-// that documents saved together stay consistent. If the store supports transactions, it also checks
-// that transfers between actors are atomic and that their results are true. target is the server's "host:port". open must
+// no acknowledged save is lost, that counters never decrease, that documents saved together stay consistent,
+// and that transfers between actors are atomic and their results true. target is the server's "host:port". open must
 // return a store that connects to addr, with the same tables every time.
 func RunFaults(t *testing.T, target string, open func(t *testing.T, addr string) orm.Store) {
 	proxy := NewProxy(t, target)
@@ -91,10 +90,7 @@ func newFaults(t *testing.T, name string) *faults {
 // startFaults starts a node with clerks over store.
 func startFaults(t *testing.T, store orm.Store) *faults {
 	f := newFaults(t, "f_"+randomName())
-	migrate(t, store, f.types()...)
-	if _, ok := orm.Swapper(store); ok {
-		f.bank = newBank(t)
-	}
+	f.bank = newBank(t)
 	f.start(store)
 	return f
 }
@@ -190,7 +186,7 @@ func (f *faults) run(length, every time.Duration, inject, mend func()) {
 	wg.Wait()
 }
 
-// hasSucceeded reports whether a save is acknowledged and, if the store has transactions, a transfer has committed.
+// hasSucceeded reports whether a save is acknowledged and, in a run with a bank, a transfer has committed.
 func (f *faults) hasSucceeded() bool {
 	return f.ackCount() > 0 && (f.bank == nil || f.bank.hasCommitted())
 }
@@ -253,7 +249,6 @@ func (f *faults) add(id int64) {
 // check reads the stored documents at the end of a run.
 func (f *faults) check(store orm.Store) {
 	migrate(f.t, store, f.types()...)
-	together := store.Capabilities().AtomicGroups
 	if f.bank != nil && f.bank.check(store) == 0 {
 		f.t.Error("no transfer has committed: the test proves nothing about transactions")
 	}
@@ -276,7 +271,7 @@ func (f *faults) check(store orm.Store) {
 	}
 	for _, item := range ledgers.Items {
 		l := item.Data
-		if together && l.Count != counts[item.Key] {
+		if l.Count != counts[item.Key] {
 			f.t.Errorf("%s: ledger has %d, its twin %d", item.Key, l.Count, counts[item.Key])
 		}
 		for i, n := range l.Trail {

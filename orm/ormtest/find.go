@@ -114,11 +114,9 @@ func testFind(t *testing.T, open Open) {
 
 	rapid.Check(t, func(rt *rapid.T) {
 		q := drawQuery(rt, f.table)
-		if c, ok := f.store.(orm.CountStore); ok {
-			want := len(findModel(f.table, all, orm.Query{Where: q.Where, Limit: len(all)}))
-			if got, err := c.Count(f.ctx, f.table, q.Where); err != nil || got != int64(want) {
-				rt.Fatalf("Count(%+v): got %d, %v, want %d", q.Where, got, err, want)
-			}
+		want := len(findModel(f.table, all, orm.Query{Where: q.Where, Limit: len(all)}))
+		if got, err := f.store.Count(f.ctx, f.table, q.Where); err != nil || got != int64(want) {
+			rt.Fatalf("Count(%+v): got %d, %v, want %d", q.Where, got, err, want)
 		}
 		for page := 0; ; page++ {
 			rows, err := f.store.Find(f.ctx, f.table, q)

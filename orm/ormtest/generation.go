@@ -7,16 +7,14 @@ import (
 	"testing"
 
 	"github.com/troupe-go/troupe/internal/identity"
+	"github.com/troupe-go/troupe/internal/unclosed"
 	"github.com/troupe-go/troupe/orm"
 )
 
-// testTokenStore lists tokens in pages, and clears those of clusters in a range of keys.
-func testTokenStore(t *testing.T, open Open) {
+// testTokens lists tokens in pages, and clears those of clusters in a range of keys.
+func testTokens(t *testing.T, open Open) {
 	f := newFixture(t, open)
-	store, ok := f.store.(orm.TokenStore)
-	if !ok {
-		t.Skip("the store is not an orm.TokenStore")
-	}
+	store := f.store
 	var want []orm.Row
 	for i, key := range []string{"B", "a", "b", "c", "é"} { // in the order of their bytes
 		token := f.load(key, fence(uint64(i), 7)).Token
@@ -54,7 +52,7 @@ func testTokenStore(t *testing.T, open Open) {
 func testOwnerRecord(t *testing.T, open Open) {
 	type data struct{ N int }
 	ctx := t.Context()
-	db, err := orm.Open(ctx, keptOpen{open(t)}, orm.Config{Types: []*orm.Type{orm.Document[data](Table().Name)}})
+	db, err := orm.Open(ctx, unclosed.Store(open(t)), orm.Config{Types: []*orm.Type{orm.Document[data](Table().Name)}})
 	if err != nil {
 		t.Fatalf("Open: %v", err)
 	}
@@ -75,8 +73,3 @@ func testOwnerRecord(t *testing.T, open Open) {
 	read(err, 3)
 	read(identity.Clear(ctx, owner), 0)
 }
-
-// keptOpen leaves the closing of a store to the test that has opened it.
-type keptOpen struct{ orm.Store }
-
-func (keptOpen) Close() error { return nil }

@@ -41,21 +41,7 @@ func testGroups(t *testing.T, open Open) {
 	}
 	other.expect("a/1", doc(2))
 	f.expect("a/2", doc(13))
-	if f.store.Capabilities().AtomicGroups {
-		f.expect("a/1", doc(1))
-	}
-
-	// A group of which one half is there already, as after a crash of a store
-	// that is not atomic.
-	d := next(f.load("a/3", fence(1, 1)).Token)
-	e := next(other.load("a/3", fence(1, 1)).Token)
-	f.saveOne(f.write("a/3", d, doc(21)), orm.Saved)
-	out = f.save(orm.Group{f.write("a/3", d, doc(21)), other.write("a/3", e, doc(22))})
-	if out[0] != orm.Saved {
-		t.Fatalf("outcome of a half-written group: got %v", out)
-	}
-	f.expect("a/3", doc(21))
-	other.expect("a/3", doc(22))
+	f.expect("a/1", doc(1))
 }
 
 // testBatch: many groups in one call, some of them fenced or repeated.

@@ -13,9 +13,6 @@ import (
 // insertFixtures returns a table of documents and a table for inserts in the same store.
 func insertFixtures(t *testing.T, open Open) (docs, log *fixture) {
 	docs = newFixture(t, open)
-	if !docs.store.Capabilities().Inserts {
-		t.Skip("the store does not have Capabilities.Inserts")
-	}
 	log = &fixture{t: t, ctx: docs.ctx, store: docs.store, table: Table()}
 	if err := log.store.Migrate(log.ctx, []*orm.Table{log.table}); err != nil {
 		t.Fatalf("Migrate: %v", err)

@@ -31,12 +31,10 @@ type lateStore struct {
 	forgot *sync.Map
 }
 
-func (s *lateStore) PassesThroughTo() orm.Store { return s.Store }
-
 // Capabilities implements orm.Store.
 func (s *lateStore) Capabilities() orm.Capabilities {
 	c := s.Store.Capabilities()
-	c.VolatileLoads = true
+	c.VolatileLoads, c.Exclusive, c.Self = true, false, nil
 	return c
 }
 
@@ -44,6 +42,9 @@ func forgotten(key string, fence orm.Fence) string { return fmt.Sprint(key, " ",
 
 // Close leaves the shared store open.
 func (s *lateStore) Close() error { return nil }
+
+// Purge keeps the rows, because the model checks that the token of a row only grows.
+func (s *lateStore) Purge(context.Context, *orm.Table, []orm.Row) error { return nil }
 
 // maxLate bounds how late a request arrives.
 const maxLate = 4 * time.Millisecond
@@ -118,8 +119,6 @@ type laterStore struct {
 	*lateStore
 	later orm.FenceLater
 }
-
-func (s laterStore) PassesThroughTo() orm.Store { return s.lateStore }
 
 // linkTo returns link, with what else its store can do.
 func linkTo(link *lateStore) orm.Store {

@@ -99,9 +99,6 @@ func testInstallCreates(f *fixture, later orm.FenceLater, install func(orm.Outco
 	}
 	f.saveOne(f.write("new/3", next(loaded), doc(2)), orm.Saved)
 
-	if !later.Capabilities().Inserts {
-		return
-	}
 	// Imported rows and those of ClearFences have the zero token.
 	empty, imported := f.write("new/5", orm.Token{}, doc(3)), f.write("new/6", orm.Token{}, doc(3))
 	empty.Mode, empty.Data, imported.Mode = orm.Insert, nil, orm.Insert

@@ -29,8 +29,6 @@ type lockingStore struct {
 	locked atomic.Bool
 }
 
-func (s *lockingStore) PassesThroughTo() orm.Store { return s.FenceLater }
-
 func (s *lockingStore) lock(ctx context.Context, key string) error {
 	for s.locked.Load() && slices.Contains(s.keys, key) {
 		if orm.NoLockWait(ctx) {

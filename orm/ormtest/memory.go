@@ -8,6 +8,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"sync"
 
@@ -30,6 +31,7 @@ type Memory struct {
 	mu      sync.Mutex
 	tables  map[string]map[string]*memoryRow
 	columns map[string]orm.ColumnKind // by "table.column"
+	layouts map[string][]orm.Column   // by table, in the order of memoryRow.index
 }
 
 type memoryRow struct {
@@ -39,14 +41,18 @@ type memoryRow struct {
 
 // NewMemory returns an empty store.
 func NewMemory() *Memory {
-	return &Memory{tables: make(map[string]map[string]*memoryRow), columns: make(map[string]orm.ColumnKind)}
+	return &Memory{
+		tables:  make(map[string]map[string]*memoryRow),
+		columns: make(map[string]orm.ColumnKind),
+		layouts: make(map[string][]orm.Column),
+	}
 }
 
 var _ orm.Store = (*Memory)(nil)
 
 // Capabilities implements orm.Store.
 func (m *Memory) Capabilities() orm.Capabilities {
-	return orm.Capabilities{AtomicGroups: true, Inserts: true, Exclusive: true}
+	return orm.Capabilities{Exclusive: true}
 }
 
 // Close implements orm.Store.
@@ -66,6 +72,9 @@ func (m *Memory) Migrate(_ context.Context, tables []*orm.Table) error {
 				return c.OtherKind(t.Name, there)
 			}
 			m.columns[name] = c.Kind
+		}
+		if len(t.Columns) >= len(m.layouts[t.Name]) {
+			m.layouts[t.Name] = t.Columns
 		}
 		for _, r := range m.tables[t.Name] {
 			if len(r.index) >= len(t.Columns) && !t.Refill || r.row.Data == nil || t.Extract == nil {
@@ -185,7 +194,7 @@ func (m lateMemory) Install(_ context.Context, fences []orm.Install) ([]orm.Outc
 	return out, nil
 }
 
-// SwapToken implements orm.TokenSwapper. OnLoad is called before it.
+// SwapToken implements orm.Store. OnLoad is called before it.
 func (m *Memory) SwapToken(ctx context.Context, t *orm.Table, key string, was, next orm.Token) (orm.Token, error) {
 	if m.OnLoad != nil {
 		if err := m.OnLoad(ctx, key); err != nil {
@@ -292,6 +301,12 @@ func (r *memoryRow) values(t *orm.Table) []any {
 	return append(slices.Clone(r.index), t.ZeroIndex()[min(len(r.index), len(t.Columns)):]...)
 }
 
+// Count implements orm.Store.
+func (m *Memory) Count(ctx context.Context, t *orm.Table, where []orm.Condition) (int64, error) {
+	rows, err := m.Find(ctx, t, orm.Query{Where: where, Limit: math.MaxInt})
+	return int64(len(rows)), err
+}
+
 // Documents returns the data of a table by key, for assertions. name is the name of the document
 // type.
 func (m *Memory) Documents(name string) map[string]string {
@@ -306,8 +321,8 @@ func (m *Memory) Documents(name string) map[string]string {
 	return docs
 }
 
-// Tokens returns the tokens of a table by key.
-func (m *Memory) Tokens(name string) map[string]orm.Token {
+// RowTokens returns the tokens of a table by key, for assertions.
+func (m *Memory) RowTokens(name string) map[string]orm.Token {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	tokens := make(map[string]orm.Token)
@@ -317,14 +332,12 @@ func (m *Memory) Tokens(name string) map[string]orm.Token {
 	return tokens
 }
 
-var _ orm.PurgeStore = (*Memory)(nil)
-
-// EmptyRows implements orm.PurgeStore.
+// EmptyRows implements orm.Store.
 func (m *Memory) EmptyRows(_ context.Context, t *orm.Table, after string, limit int) (empty []orm.Row, next string, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	rows, err := m.table(t)
-	keys := slices.DeleteFunc(slices.Sorted(maps.Keys(rows)), func(key string) bool { return key <= after })
+	keys := keysAfter(rows, after)
 	if len(keys) >= limit {
 		keys, next = keys[:limit], keys[limit-1]
 	}
@@ -336,7 +349,7 @@ func (m *Memory) EmptyRows(_ context.Context, t *orm.Table, after string, limit 
 	return empty, next, err
 }
 
-// Purge implements orm.PurgeStore.
+// Purge implements orm.Store.
 func (m *Memory) Purge(_ context.Context, t *orm.Table, empty []orm.Row) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -347,4 +360,64 @@ func (m *Memory) Purge(_ context.Context, t *orm.Table, empty []orm.Row) error {
 		}
 	}
 	return err
+}
+
+// keysAfter returns the keys that follow after, in order.
+func keysAfter(rows map[string]*memoryRow, after string) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(rows)), func(key string) bool { return key <= after })
+}
+
+// Tokens implements orm.Store.
+func (m *Memory) Tokens(_ context.Context, t *orm.Table, after string, limit int) (page []orm.Row, err error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	rows, err := m.table(t)
+	keys := keysAfter(rows, after)
+	for _, key := range keys[:min(limit, len(keys))] {
+		page = append(page, orm.Row{Key: key, Token: rows[key].row.Token})
+	}
+	return page, err
+}
+
+// ClearTokens implements orm.Store.
+func (m *Memory) ClearTokens(_ context.Context, t *orm.Table, first, last string) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	rows, err := m.table(t)
+	for key, r := range rows {
+		if first <= key && key <= last && r.row.Token.Generation != 0 {
+			r.row.Token = orm.Token{}
+		}
+	}
+	return err
+}
+
+// ListTables implements orm.Store.
+func (m *Memory) ListTables(context.Context) (tables []*orm.Table, err error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, name := range slices.Sorted(maps.Keys(m.tables)) {
+		tables = append(tables, &orm.Table{Name: name, Columns: slices.Clone(m.layouts[name])})
+	}
+	return tables, nil
+}
+
+// ScanRows implements orm.Store.
+func (m *Memory) ScanRows(_ context.Context, t *orm.Table, after *orm.Position, limit int) (page []orm.Write, err error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	rows, err := m.table(t)
+	size := 0
+	for _, key := range slices.Sorted(maps.Keys(rows)) {
+		if len(page) == limit || size >= orm.MaxScanBytes {
+			break
+		}
+		if after != nil && key <= after.Key {
+			continue
+		}
+		row, index := rows[key].copy(), rows[key].values(t)[:len(t.Columns)]
+		page = append(page, orm.Write{Table: t, Key: key, Token: row.Token, Schema: row.Schema, Data: row.Data, Index: index, Mode: orm.Insert})
+		size += len(row.Data)
+	}
+	return page, err
 }

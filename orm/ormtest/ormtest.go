@@ -72,8 +72,8 @@ func Run(t *testing.T, open Open, skip ...string) {
 		{"Groups", testGroups},
 		{"Insert", testInsert},
 		{"InsertMany", testInsertMany},
-		{"TokenStore", testTokenStore},
-		{"CopyStore", testCopyStore},
+		{"Tokens", testTokens},
+		{"Copy", testCopy},
 		{"Owner", testOwnerRecord},
 		{"SwapToken", testSwapToken},
 		{"GroupOfTwoOwners", testGroupOfTwoOwners},
@@ -138,7 +138,7 @@ func newFixture(t *testing.T, open Open) *fixture {
 	return f
 }
 
-// migrate creates the tables of types. Call it before Capabilities, because a store may learn AtomicGroups in Migrate.
+// migrate creates the tables of types.
 func migrate(t *testing.T, store orm.Store, types ...*orm.Type) {
 	t.Helper()
 	var tables []*orm.Table

@@ -39,7 +39,6 @@ func RunOwners(t *testing.T, store orm.Store, fenced bool, steps int) {
 		return []*orm.Type{orm.Document[ownersData](name), orm.Document[ownersTwin](name + "_twin")}
 	}
 	migrate(t, store, w.types()...)
-	w.atomic = store.Capabilities().AtomicGroups
 	for i := range w.nodes {
 		w.boot(i)
 	}
@@ -74,7 +73,6 @@ type ownersWorld struct {
 	t      *testing.T
 	store  orm.Store
 	fenced bool
-	atomic bool
 	types  func() []*orm.Type
 	late   sync.WaitGroup
 	forgot sync.Map

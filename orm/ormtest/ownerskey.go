@@ -203,7 +203,7 @@ func (k *ownersKey) check(a *ownersActor, before []int64, newest orm.Token) {
 	// nothing that it saves may come from that.
 	key, _ := orm.Key(a.ref)
 	_, torn := k.world.forgot.Load(forgotten(key, a.fence))
-	if k.world.atomic && !torn && a.doc.Data.Count != a.twin.Data.Count {
+	if !torn && a.doc.Data.Count != a.twin.Data.Count {
 		t.Errorf("owner %d: count %d, its twin's %d", k.id, a.doc.Data.Count, a.twin.Data.Count)
 	}
 }

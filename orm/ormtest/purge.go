@@ -11,16 +11,6 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// purgeFixture skips the test unless the store is an orm.PurgeStore.
-func purgeFixture(t *testing.T, open Open) (*fixture, orm.PurgeStore) {
-	f := newFixture(t, open)
-	store, ok := f.store.(orm.PurgeStore)
-	if !ok {
-		t.Skip("the store is no PurgeStore")
-	}
-	return f, store
-}
-
 // deletion returns the write that follows token and deletes the document.
 func (f *fixture) deletion(key string, token orm.Token) orm.Write {
 	return orm.Write{Table: f.table, Key: key, Token: next(token), Schema: 1, Index: f.table.ZeroIndex()}
@@ -41,9 +31,9 @@ func (f *fixture) saveDeleted(keys ...string) map[string]orm.Token {
 }
 
 // emptyRows reads all pages of EmptyRows.
-func (f *fixture) emptyRows(store orm.PurgeStore, limit int) (all []orm.Row) {
+func (f *fixture) emptyRows(limit int) (all []orm.Row) {
 	for after := ""; ; {
-		empty, next, err := store.EmptyRows(f.ctx, f.table, after, limit)
+		empty, next, err := f.store.EmptyRows(f.ctx, f.table, after, limit)
 		if err != nil || len(empty) > limit {
 			f.t.Fatalf("EmptyRows returns %d rows for the limit %d: %v", len(empty), limit, err)
 		}
@@ -63,13 +53,13 @@ func (f *fixture) expectEmptyRows(rows []orm.Row, keys ...string) {
 
 // testPurge checks that Purge removes only rows that have no document and were not used since they were listed.
 func testPurge(t *testing.T, open Open) {
-	f, store := purgeFixture(t, open)
+	f := newFixture(t, open)
 	tokens := f.saveDeleted("deleted", "filled", "loaded", "renewed", "李 'x'")
 	kept := f.write("kept", next(f.load("kept", fence(1, 1)).Token), doc(1))
 	f.saveOne(kept, orm.Saved)
 	var listed []orm.Row
 	for _, limit := range []int{1, 2, 6, 100} {
-		listed = f.emptyRows(store, limit)
+		listed = f.emptyRows(limit)
 		f.expectEmptyRows(listed, "deleted", "filled", "loaded", "renewed", "李 'x'")
 	}
 
@@ -78,12 +68,12 @@ func testPurge(t *testing.T, open Open) {
 	loaded := f.load("loaded", fence(1, 2))
 	listed = append(listed, orm.Row{Key: kept.Key, Token: kept.Token}, orm.Row{Key: "missing"})
 	for _, rows := range [][]orm.Row{listed, listed, nil} {
-		if err := store.Purge(f.ctx, f.table, rows); err != nil {
+		if err := f.store.Purge(f.ctx, f.table, rows); err != nil {
 			t.Fatalf("Purge: %v", err)
 		}
 	}
 	f.saveOne(f.write("deleted", next(tokens["deleted"]), doc(3)), orm.Fenced)
-	f.expectEmptyRows(f.emptyRows(store, 100), "loaded", "renewed")
+	f.expectEmptyRows(f.emptyRows(100), "loaded", "renewed")
 	f.expect("deleted", "")
 	f.expect("filled", doc(2))
 	f.expect("kept", doc(1))
@@ -97,13 +87,13 @@ func testPurge(t *testing.T, open Open) {
 
 // testPurgeRace loads rows while they are purged. Each load must succeed, and its owner must be able to save.
 func testPurgeRace(t *testing.T, open Open) {
-	f, store := purgeFixture(t, open)
+	f := newFixture(t, open)
 	keys := make([]string, 130) // more than one statement removes
 	for i := range keys {
 		keys[i] = fmt.Sprintf("k%03d", i)
 	}
 	f.saveDeleted(keys...)
-	listed := f.emptyRows(store, 50)
+	listed := f.emptyRows(50)
 	f.expectEmptyRows(listed, keys...)
 	var all sync.WaitGroup
 	groups := make([]orm.Group, 16)
@@ -116,14 +106,14 @@ func testPurgeRace(t *testing.T, open Open) {
 			groups[i] = orm.Group{f.write(keys[8*i], next(row.Token), doc(i))}
 		})
 	}
-	if err := store.Purge(f.ctx, f.table, listed); err != nil {
+	if err := f.store.Purge(f.ctx, f.table, listed); err != nil {
 		t.Errorf("Purge: %v", err)
 	}
 	all.Wait()
 	if slices.Contains(f.save(groups...), orm.Fenced) {
 		t.Fatal("Purge has removed a row after its load")
 	}
-	f.expectEmptyRows(f.emptyRows(store, 50))
+	f.expectEmptyRows(f.emptyRows(50))
 }
 
 // testFindAmongEmptyRows checks the queries of a DB whose ranges include zero. It has rows of deleted documents,

@@ -12,6 +12,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/identity"
+	"github.com/troupe-go/troupe/internal/unclosed"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -23,7 +24,7 @@ type recorded[T any] struct {
 
 // startBuild starts and stops a node with one kind and one document type.
 func startBuild[T any](ctx context.Context, store orm.Store, kind, table string) error {
-	db, err := orm.Open(ctx, unclosed{store}, orm.Config{Types: []*orm.Type{orm.Document[T](table)}, Logger: quiet()})
+	db, err := orm.Open(ctx, unclosed.Store(store), orm.Config{Types: []*orm.Type{orm.Document[T](table)}, Logger: quiet()})
 	if err != nil {
 		return err
 	}

@@ -86,8 +86,6 @@ type takeover struct {
 	then     func()
 
 	acked []int64 // purchases, of both owners
-	// partlySaved is true if the new owner has loaded the flush's write of doc, but not that of twin.
-	partlySaved bool
 }
 
 // pausedStore pauses in Save while it has to.
@@ -113,8 +111,6 @@ type momentStore struct {
 	orm.FenceLater
 	k *takeover
 }
-
-func (s momentStore) PassesThroughTo() orm.Store { return s.FenceLater }
 
 func (s momentStore) Close() error { return nil }
 
@@ -187,9 +183,6 @@ func (k *takeover) activate() {
 	if err != nil && !errors.Is(err, orm.ErrFenced) {
 		k.t.Fatal(err)
 	}
-	if err == nil {
-		k.partlySaved = k.fresh.doc.Data.Count > k.fresh.twin.Data.Count
-	}
 }
 
 // buy is the first save of the new owner.
@@ -206,16 +199,12 @@ func (k *takeover) buy() {
 // audit loads the documents once more. Each owner but the last must be refused.
 func (k *takeover) audit() {
 	k.t.Helper()
-	atomicGroups := k.store.Capabilities().AtomicGroups
 	want := slices.Clone(k.acked)
 	switch {
 	case k.oldErr == nil:
 		want = append(want, 2)
 	case !errors.Is(k.oldErr, orm.ErrFenced):
 		k.t.Errorf("the flush of the old owner: %v", k.oldErr)
-	case k.partlySaved && !atomicGroups:
-		// The flush wrote doc before the new owner loaded it, and only its write of twin was refused.
-		want = append(want, 2)
 	}
 	last, err := k.owner(&pausedStore{Store: k.store}, 3)
 	if err != nil {
@@ -227,7 +216,7 @@ func (k *takeover) audit() {
 	if !slices.Equal(got, want) {
 		k.t.Errorf("the database has the purchases %v, want %v", got, want)
 	}
-	if atomicGroups && last.doc.Data.Count != last.twin.Data.Count {
+	if last.doc.Data.Count != last.twin.Data.Count {
 		k.t.Errorf("count %d, its twin's %d", last.doc.Data.Count, last.twin.Data.Count)
 	}
 	for _, a := range []*ownersActor{k.old, k.fresh} {

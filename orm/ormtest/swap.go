@@ -10,26 +10,16 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// newSwapFixture skips the test if the store does not support transactions.
-func newSwapFixture(t *testing.T, open Open) (*fixture, orm.TokenSwapper) {
-	f := newFixture(t, open)
-	swapper, ok := orm.Swapper(f.store)
-	if !ok {
-		t.Skip("the store does not support transactions")
-	}
-	return f, swapper
-}
-
 // nextLoad returns the first token of the load after that of token.
 func nextLoad(token orm.Token) orm.Token {
 	return orm.LoadToken(token, orm.FirstToken(token.Fence(), 0))
 }
 
 func testSwapToken(t *testing.T, open Open) {
-	f, swapper := newSwapFixture(t, open)
+	f := newFixture(t, open)
 	swap := func(what string, was, to, want orm.Token) {
 		t.Helper()
-		if got, err := swapper.SwapToken(f.ctx, f.table, "a/1", was, to); err != nil || got != want {
+		if got, err := f.store.SwapToken(f.ctx, f.table, "a/1", was, to); err != nil || got != want {
 			t.Fatalf("%s: got %v, %v, want %v", what, got, err, want)
 		}
 	}
@@ -58,7 +48,7 @@ func testSwapToken(t *testing.T, open Open) {
 // testGroupOfTwoOwners saves the group of a transaction: rows with different fences, and a Table that
 // Migrate has not seen, as it comes from another node.
 func testGroupOfTwoOwners(t *testing.T, open Open) {
-	f, _ := newSwapFixture(t, open)
+	f := newFixture(t, open)
 	f.ctx = orm.WithLockLimit(f.ctx, 30*time.Second)
 	a, b := next(f.load("a/1", fence(1, 1)).Token), next(f.load("a/2", fence(1, 7)).Token)
 	group := func(n int) orm.Group {
@@ -80,7 +70,7 @@ func testGroupOfTwoOwners(t *testing.T, open Open) {
 
 // testSwapRace runs a swap at the same time as the group that it is to exclude. Exactly one wins.
 func testSwapRace(t *testing.T, open Open) {
-	f, swapper := newSwapFixture(t, open)
+	f := newFixture(t, open)
 	a, b := f.load("a/1", fence(1, 1)).Token, f.load("a/2", fence(1, 2)).Token
 	want := ""
 	for round := range 30 {
@@ -91,7 +81,7 @@ func testSwapRace(t *testing.T, open Open) {
 		group := orm.Group{f.write("a/1", next(a), doc(round)), f.write("a/2", b, doc(round))}
 		saving.Go(func() { out, saveErr = f.store.Save(f.ctx, []orm.Group{group}) })
 		time.Sleep(time.Duration(round*round) * 3 * time.Microsecond) // varies the order
-		now, err := swapper.SwapToken(f.ctx, f.table, "a/1", a, nextLoad(a))
+		now, err := f.store.SwapToken(f.ctx, f.table, "a/1", a, nextLoad(a))
 		saving.Wait()
 		switch {
 		case err != nil || saveErr != nil:

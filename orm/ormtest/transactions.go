@@ -8,7 +8,6 @@ import (
 	"errors"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -145,7 +144,7 @@ func (b *bank) check(store orm.Store) (committed int) {
 // lossyStore loses every second commit of transactions: the reply, or the request, which may still
 // arrive later.
 type lossyStore struct {
-	orm.TokenSwapper
+	orm.Store
 	commits atomic.Int64
 	late    sync.WaitGroup
 }
@@ -155,9 +154,9 @@ var errLost = errors.New("ormtest: connection lost")
 // Save implements orm.Store.
 func (s *lossyStore) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
 	if orm.LockLimit(ctx) == 0 {
-		return s.TokenSwapper.Save(ctx, groups)
+		return s.Store.Save(ctx, groups)
 	}
-	save := func() { _, _ = s.TokenSwapper.Save(context.WithoutCancel(ctx), groups) } // no reply arrives
+	save := func() { _, _ = s.Store.Save(context.WithoutCancel(ctx), groups) } // no reply arrives
 	switch s.commits.Add(1) % 6 {
 	case 1:
 		save()
@@ -165,16 +164,10 @@ func (s *lossyStore) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcom
 		s.late.Go(save)
 	case 5:
 	default:
-		return s.TokenSwapper.Save(ctx, groups)
+		return s.Store.Save(ctx, groups)
 	}
 	return nil, errLost
 }
-
-// unclosed keeps a DB from closing its store.
-type unclosed struct{ orm.Store }
-
-// Close implements orm.Store.
-func (unclosed) Close() error { return nil }
 
 // Close implements orm.Store. The test closes the underlying store.
 func (s *lossyStore) Close() error {
@@ -182,18 +175,12 @@ func (s *lossyStore) Close() error {
 	return nil
 }
 
-// testTransactions runs transfers between actors. A store without transactions must refuse them.
+// testTransactions runs transfers between actors.
 func testTransactions(t *testing.T, open Open) {
 	b, store := newBank(t), open(t)
-	migrate(t, store, b.typ)
-	var used orm.Store = unclosed{store}
-	swapper, supported := orm.Swapper(store)
-	if supported {
-		used = &lossyStore{TokenSwapper: swapper}
-	}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	db, err := orm.Open(ctx, used, orm.Config{Types: []*orm.Type{b.typ}, Logger: quiet()})
+	db, err := orm.Open(ctx, &lossyStore{Store: store}, orm.Config{Types: []*orm.Type{b.typ}, Logger: quiet()})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -206,21 +193,15 @@ func testTransactions(t *testing.T, open Open) {
 		t.Fatal(err)
 	}
 	const each = 8
-	want := 0
-	if supported {
-		want = each * bankClients
-		b.run(ctx, node, each)
-	} else if err := b.transfer(ctx, node); !errors.Is(err, troupe.ErrNotCommitted) || !errors.Is(err, orm.ErrConfig) ||
-		!strings.Contains(err.Error(), "does not support transactions") {
-		t.Errorf("got %v, want a refusal with ErrConfig", err)
-	}
+	const want = each * bankClients
+	b.run(ctx, node, each)
 	if err := errors.Join(node.Stop(ctx), db.Close(ctx)); err != nil {
 		t.Error(err)
 	}
 	if got := b.check(store); got != want {
 		t.Errorf("got %d commits, want %d", got, want)
 	}
-	if supported && node.Transactions().Resolved == 0 {
+	if node.Transactions().Resolved == 0 {
 		t.Error("no actor had to resolve a transaction")
 	}
 }

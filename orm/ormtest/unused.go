@@ -10,13 +10,13 @@ import (
 	"testing"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/internal/private"
+	"github.com/troupe-go/troupe/internal/unclosed"
 	"github.com/troupe-go/troupe/orm"
 )
 
 // testSchemaOfEmptyRow checks what tells the row of a deleted document from one that never had a document.
 func testSchemaOfEmptyRow(t *testing.T, open Open) {
-	f, _ := purgeFixture(t, open)
+	f := newFixture(t, open)
 	row := f.load("k", fence(1, 1))
 	if row.Schema != 0 {
 		t.Fatalf("a new row has Schema %d, want 0", row.Schema)
@@ -67,15 +67,12 @@ func (a *namedActor) OnActivate(ctx context.Context) error { return a.doc.Load(c
 
 // testUnusedRows names actors that do not exist. Only the row of a deleted document may stay.
 func testUnusedRows(t *testing.T, open Open) {
-	f, store := purgeFixture(t, open)
+	f := newFixture(t, open)
 	typ := orm.Document[accountData]("u_" + randomName())
 	shortLived := orm.Document[struct{ N int }]("s_"+randomName(), orm.ShortLived())
-	db, err := orm.Open(f.ctx, withoutClose(store), orm.Config{Types: []*orm.Type{typ, shortLived}, Logger: quiet()})
+	db, err := orm.Open(f.ctx, unclosed.Store(f.store), orm.Config{Types: []*orm.Type{typ, shortLived}, Logger: quiet()})
 	if err != nil {
 		t.Fatal(err)
-	}
-	if !private.Of(db).Purges() {
-		t.Skip("a wrapper turns the purge off; closing the DB:", db.Close(f.ctx))
 	}
 	node, err := troupe.New(troupe.Config{Logger: quiet()})
 	if err != nil {
@@ -88,40 +85,10 @@ func testUnusedRows(t *testing.T, open Open) {
 	_, deleteErr := troupe.Invoke(f.ctx, actor(0), createAndDelete, none)
 	_, callErr := troupe.Invoke(f.ctx, actor(1), look, none)
 	err = errors.Join(err, deleteErr, callErr, troupe.Post(actor(2), look, none))
-	if _, hasTransactions := orm.Swapper(store); hasTransactions {
-		err = errors.Join(err, troupe.Atomically(f.ctx, node, troupe.StepOf(actor(3), look, none), troupe.StepOf(actor(4), look, none)))
-	}
+	err = errors.Join(err, troupe.Atomically(f.ctx, node, troupe.StepOf(actor(3), look, none), troupe.StepOf(actor(4), look, none)))
 	if err := errors.Join(err, node.Stop(f.ctx), db.Close(f.ctx)); err != nil {
 		t.Fatal(err)
 	}
 	f.table = typ.Table()
-	f.expectEmptyRows(f.emptyRows(store, 100), "named/0")
+	f.expectEmptyRows(f.emptyRows(100), "named/0")
 }
-
-// withoutClose returns a view of store with the methods that a DB uses for unused rows.
-func withoutClose(store orm.PurgeStore) orm.Store {
-	type swaps interface {
-		SwapToken(ctx context.Context, table *orm.Table, key string, was, next orm.Token) (orm.Token, error)
-	}
-	type defersFences interface {
-		Read(ctx context.Context, table *orm.Table, key string) (orm.Row, error)
-		Install(ctx context.Context, fences []orm.Install) ([]orm.Outcome, error)
-	}
-	swapper, _ := orm.Swapper(store)
-	if later, ok := store.(defersFences); ok {
-		return struct {
-			unclosedPurgeStore
-			swaps
-			defersFences
-		}{unclosedPurgeStore{store}, swapper, later}
-	}
-	return struct {
-		unclosedPurgeStore
-		swaps
-	}{unclosedPurgeStore{store}, swapper}
-}
-
-type unclosedPurgeStore struct{ orm.PurgeStore }
-
-// Close implements orm.Store.
-func (unclosedPurgeStore) Close() error { return nil }

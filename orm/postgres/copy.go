@@ -15,12 +15,10 @@ import (
 	"github.com/troupe-go/troupe/orm/internal/sqlquery"
 )
 
-var _ orm.CopyStore = (*Store)(nil)
-
 // selectTables returns the tables that loads and saves can name.
 const selectTables = "SELECT relname::text FROM pg_class WHERE relkind IN ('r', 'p') AND NOT relispartition AND pg_table_is_visible(oid)"
 
-// ListTables implements orm.CopyStore.
+// ListTables implements orm.Store.
 func (s *Store) ListTables(ctx context.Context) (tables []*orm.Table, err error) {
 	err = s.repeat(ctx, s.loads, func(conn *pgx.Conn) (err error) {
 		tables, err = s.listTables(ctx, conn)
@@ -73,7 +71,7 @@ func (s *Store) describe(ctx context.Context, catalog bulk.Catalog, name string)
 	return t, nil
 }
 
-// ScanRows implements orm.CopyStore.
+// ScanRows implements orm.Store.
 func (s *Store) ScanRows(ctx context.Context, t *orm.Table, after *orm.Position, limit int) (page []orm.Write, err error) {
 	st := s.statements(t)
 	err = s.query(ctx, share.Scan(t, nil), func(conn *pgx.Conn) (err error) {

@@ -13,7 +13,7 @@ import (
 	"github.com/troupe-go/troupe/orm/sqldoc"
 )
 
-// Count implements orm.CountStore.
+// Count implements orm.Store.
 func (s *Store) Count(ctx context.Context, t *orm.Table, where []orm.Condition) (int64, error) {
 	st := s.statements(t)
 	query, args, err := st.Count(where)

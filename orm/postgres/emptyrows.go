@@ -14,8 +14,6 @@ import (
 	"github.com/troupe-go/troupe/orm/internal/sqlquery"
 )
 
-var _ orm.PurgeStore = (*Store)(nil)
-
 // newEmptyRows connects a table to package emptyrows.
 func (s *Store) newEmptyRows(st *statements) *emptyrows.SQL {
 	d := st.Dialect
@@ -51,12 +49,12 @@ func allowNull(st *statements) string {
 	return "ALTER TABLE " + st.Quoted() + " " + strings.Join(changes, ", ")
 }
 
-// EmptyRows implements orm.PurgeStore.
+// EmptyRows implements orm.Store.
 func (s *Store) EmptyRows(ctx context.Context, t *orm.Table, after string, limit int) (empty []orm.Row, next string, err error) {
 	return s.emptyRows(t).EmptyRows(ctx, after, limit)
 }
 
-// Purge implements orm.PurgeStore.
+// Purge implements orm.Store.
 func (s *Store) Purge(ctx context.Context, t *orm.Table, rows []orm.Row) error {
 	st := s.statements(t)
 	return fail(st, st.empty.Purge(ctx, rows))

@@ -14,10 +14,7 @@ import (
 	"github.com/troupe-go/troupe/orm/sqldoc"
 )
 
-var (
-	_ orm.FenceLater   = (*Store)(nil)
-	_ orm.TokenSwapper = (*Store)(nil)
-)
+var _ orm.FenceLater = (*Store)(nil)
 
 // Install implements orm.FenceLater with one round trip. It waits for the disk only for
 // fences of generation 0. A fence that an earlier attempt has installed is written again, so that
@@ -46,7 +43,7 @@ func (s *Store) Install(ctx context.Context, fences []orm.Install) ([]orm.Outcom
 	return out, nil
 }
 
-// SwapToken implements orm.TokenSwapper. Unlike Install, it always waits for the disk.
+// SwapToken implements orm.Store. Unlike Install, it always waits for the disk.
 func (s *Store) SwapToken(ctx context.Context, t *orm.Table, key string, was, next orm.Token) (orm.Token, error) {
 	st := s.statements(t)
 	swap := &tableFences{store: s, st: st, fences: []*orm.Install{{Table: t, Key: key, Was: was, Token: next}}, durable: true}

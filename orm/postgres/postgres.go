@@ -128,7 +128,7 @@ var _ orm.Store = (*Store)(nil)
 
 // Capabilities implements orm.Store.
 func (s *Store) Capabilities() orm.Capabilities {
-	return orm.Capabilities{AtomicGroups: true, Writers: s.opts.Writers, VolatileLoads: true, Inserts: true, InstallCreates: true}
+	return orm.Capabilities{Writers: s.opts.Writers, VolatileLoads: true, InstallCreates: true, Self: s}
 }
 
 // Close closes all connections.

@@ -12,9 +12,7 @@ import (
 	"github.com/troupe-go/troupe/orm/sqldoc"
 )
 
-var _ orm.TokenStore = (*Store)(nil)
-
-// Tokens implements orm.TokenStore.
+// Tokens implements orm.Store.
 func (s *Store) Tokens(ctx context.Context, t *orm.Table, after string, limit int) (found []orm.Row, err error) {
 	st := s.statements(t)
 	err = s.query(ctx, share.Tokens(t, limit), func(conn *pgx.Conn) error {
@@ -31,7 +29,7 @@ func (s *Store) Tokens(ctx context.Context, t *orm.Table, after string, limit in
 	return found, fail(st, err)
 }
 
-// ClearTokens implements orm.TokenStore.
+// ClearTokens implements orm.Store.
 func (s *Store) ClearTokens(ctx context.Context, t *orm.Table, first, last string) error {
 	st := s.statements(t)
 	return fail(st, s.repeat(ctx, s.saves, func(conn *pgx.Conn) error {

@@ -4,7 +4,6 @@ package sqldoc
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/troupe-go/troupe/orm"
@@ -13,13 +12,8 @@ import (
 	"github.com/troupe-go/troupe/orm/internal/sqlquery"
 )
 
-var _ orm.CopyStore = (*Store)(nil)
-
-// ListTables implements orm.CopyStore. Without Dialect.Tables, it fails with errors.ErrUnsupported.
+// ListTables implements orm.Store.
 func (s *Store) ListTables(ctx context.Context) (tables []*orm.Table, err error) {
-	if s.d.Tables == "" {
-		return nil, fmt.Errorf("%s: %w: the dialect has no query Tables", s.d.Name, errors.ErrUnsupported)
-	}
 	conn, err := s.reads.Conn(ctx)
 	if err != nil {
 		return nil, err
@@ -56,7 +50,7 @@ func (s *Store) describe(ctx context.Context, m *Migrator, name string) (*orm.Ta
 	return t, err
 }
 
-// ScanRows implements orm.CopyStore.
+// ScanRows implements orm.Store.
 func (s *Store) ScanRows(ctx context.Context, t *orm.Table, after *orm.Position, limit int) ([]orm.Write, error) {
 	st := s.statements(t)
 	page, err := st.queries().ScanRows(func(each func(func(...any) error) error, query string, args ...any) error {

@@ -10,15 +10,13 @@ import (
 	"github.com/troupe-go/troupe/orm/internal/share"
 )
 
-var _ orm.CountStore = (*Store)(nil)
-
 // Count returns the SELECT statement that counts the matching rows, and its parameters. The statement
 // checks the data of each of them.
 func (s *Statements) Count(where []orm.Condition) (string, []any, error) {
 	return s.queries().Count(where)
 }
 
-// Count implements orm.CountStore.
+// Count implements orm.Store.
 func (s *Store) Count(ctx context.Context, t *orm.Table, where []orm.Condition) (int64, error) {
 	st := s.statements(t)
 	query, args, err := st.Count(where)

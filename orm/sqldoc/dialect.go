@@ -46,8 +46,7 @@ type Dialect struct {
 	CompareRows bool
 	// TableOptions is appended to CREATE TABLE.
 	TableOptions string
-	// KeepExisting is appended to an INSERT, so that it skips the keys that exist. If it is empty,
-	// the store lacks orm.Capabilities.Inserts.
+	// KeepExisting is appended to an INSERT, so that it skips the keys that exist.
 	KeepExisting string
 
 	// Lock acquires the lock for schema changes, waiting if necessary. Unlock is the statement that
@@ -56,7 +55,7 @@ type Dialect struct {
 	Lock       func(ctx context.Context, q Querier) error
 	Unlock     string
 	LockBegins bool
-	// Tables is the query for the names of all tables of the database. The command copy-database needs it.
+	// Tables is the query for the names of all tables of the database.
 	Tables string
 	// Columns maps the column names of a table to the first words of their types as the database
 	// reports them, in upper or lower case. The result is empty if the table does not exist.
@@ -94,7 +93,7 @@ type Dialect struct {
 	// Load installs a fence and returns the row. It returns sql.ErrNoRows if a newer owner has
 	// loaded the row.
 	Load func(ctx context.Context, db *sql.DB, s *Statements, key string, first orm.Token) (orm.Row, error)
-	// Install installs the fences of orm.FenceLater in one table and returns how
+	// Install installs the fences of orm.FenceLater and of SwapToken in one table and returns how
 	// many rows it has changed. Only a LaterStore needs it.
 	Install func(ctx context.Context, s *Statements, fences []*orm.Install) (affected int64, err error)
 	// InstallCreates is orm.Capabilities.InstallCreates. InstallRowByRow then needs ON CONFLICT.

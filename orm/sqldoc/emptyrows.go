@@ -10,8 +10,6 @@ import (
 	"github.com/troupe-go/troupe/orm/internal/share"
 )
 
-var _ orm.PurgeStore = (*Store)(nil)
-
 // newEmptyRows connects a table to package emptyrows.
 func (s *Store) newEmptyRows(st *Statements) *emptyrows.SQL {
 	return &emptyrows.SQL{
@@ -42,12 +40,12 @@ func inspect(ctx context.Context, m *Migrator, list []*Statements) error {
 	return nil
 }
 
-// EmptyRows implements orm.PurgeStore.
+// EmptyRows implements orm.Store.
 func (s *Store) EmptyRows(ctx context.Context, t *orm.Table, after string, limit int) (empty []orm.Row, next string, err error) {
 	return s.emptyRows(t).EmptyRows(ctx, after, limit)
 }
 
-// Purge implements orm.PurgeStore.
+// Purge implements orm.Store.
 func (s *Store) Purge(ctx context.Context, t *orm.Table, rows []orm.Row) error {
 	st := s.statements(t)
 	return s.fail(st, st.empty.Purge(ctx, rows))

@@ -12,7 +12,7 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// LaterStore is a Store that implements orm.FenceLater. Its dialect must have Install.
+// LaterStore is a Store that implements orm.FenceLater.
 type LaterStore struct{ *Store }
 
 var _ orm.FenceLater = LaterStore{}
@@ -20,7 +20,7 @@ var _ orm.FenceLater = LaterStore{}
 // Capabilities implements orm.Store.
 func (s LaterStore) Capabilities() orm.Capabilities {
 	can := s.Store.Capabilities()
-	can.InstallCreates = s.d.InstallCreates
+	can.InstallCreates, can.Self = s.d.InstallCreates, s
 	return can
 }
 
@@ -40,6 +40,32 @@ func (s LaterStore) Install(ctx context.Context, fences []orm.Install) ([]orm.Ou
 		MarkInstalled(out, fences, t, lost)
 	}
 	return out, nil
+}
+
+// SwapToken implements orm.Store with Dialect.Install, which must be as durable as a save.
+func (s *Store) SwapToken(ctx context.Context, t *orm.Table, key string, was, next orm.Token) (orm.Token, error) {
+	if was == (orm.Token{}) {
+		was = next // a swap must not create a row; see Dialect.InstallCreates
+	}
+	later := LaterStore{s}
+	for {
+		outcomes, err := later.Install(ctx, []orm.Install{{Table: t, Key: key, Was: was, Token: next}})
+		if err != nil {
+			return orm.Token{}, err
+		}
+		if outcomes[0] == orm.Saved {
+			return next, nil
+		}
+		row, err := later.Read(ctx, t, key)
+		missing := row.Token == orm.Token{}
+		hasOtherToken := row.Token != was && row.Token != next
+		if err != nil || missing || hasOtherToken {
+			return row.Token, err
+		}
+		if err := ctx.Err(); err != nil { // the row has changed between the two requests
+			return orm.Token{}, err
+		}
+	}
 }
 
 func (s LaterStore) installTable(ctx context.Context, st *Statements, part []*orm.Install) (lost map[string]bool, err error) {

@@ -85,9 +85,7 @@ const maxBatchBytes = 4 << 20
 
 // Capabilities implements orm.Store.
 func (s *Store) Capabilities() orm.Capabilities {
-	return orm.Capabilities{
-		AtomicGroups: true, Writers: max(1, s.opts.Writers), MaxBatchBytes: maxBatchBytes, Inserts: s.d.KeepExisting != "",
-	}
+	return orm.Capabilities{Writers: max(1, s.opts.Writers), MaxBatchBytes: maxBatchBytes}
 }
 
 // Close closes the database handle.
@@ -133,6 +131,9 @@ func (s *Store) fail(st *Statements, err error) error {
 
 // Migrate implements orm.Store.
 func (s *Store) Migrate(ctx context.Context, tables []*orm.Table) error {
+	if s.d.KeepExisting == "" || s.d.Tables == "" || s.d.Install == nil {
+		return fmt.Errorf("%s: %w: the Dialect needs KeepExisting, Tables and Install", s.d.Name, orm.ErrConfig)
+	}
 	var list []*Statements
 	for _, t := range tables {
 		st := s.statements(t)

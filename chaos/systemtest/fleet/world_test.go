@@ -75,7 +75,7 @@ func inWorld(t *testing.T, cfg troupetest.Config, test func(t *testing.T, w *wor
 		w := &world{t: t}
 		w.avoided.Store(-1)
 		cfg.Server, cfg.TTL = assembly, troupe.DefaultTTL
-		cfg.Store = countingStore{ormtest.NewMemory().Late().(lateStore), w}
+		cfg.Store = countingStore{ormtest.NewMemory().Late(), w}
 		cfg.Kinds = func(int) []troupe.Kind {
 			return []troupe.Kind{troupe.Virtual[scout]("scout", troupe.PlaceBy(w.placeScout))}
 		}
@@ -170,11 +170,6 @@ func (w *world) await(what string, holds func() bool) {
 	}
 }
 
-type lateStore interface {
-	orm.FenceLater
-	orm.TokenSwapper
-}
-
 // The list of the newest accounts is saved after a sign-up, in the window of the next action, so it is not counted.
 const newestPrefix = "4new "
 
@@ -182,11 +177,9 @@ var newestRows = orm.Condition{Column: "ix_account", Op: orm.Eq, Value: int64(-1
 
 // countingStore counts requests and written rows. Like PostgreSQL, it writes fences after the loads.
 type countingStore struct {
-	lateStore
+	orm.FenceLater
 	w *world
 }
-
-func (s countingStore) PassesThroughTo() orm.Store { return s.lateStore }
 
 func (s countingStore) count(rows int) {
 	s.w.requests.Add(1)
@@ -199,22 +192,22 @@ func (s countingStore) Save(ctx context.Context, groups []orm.Group) ([]orm.Outc
 	if len(writes) == 0 || !strings.HasPrefix(writes[0].Key, newestPrefix) {
 		s.count(len(writes))
 	}
-	return s.lateStore.Save(ctx, groups)
+	return s.FenceLater.Save(ctx, groups)
 }
 
 func (s countingStore) Install(ctx context.Context, fences []orm.Install) ([]orm.Outcome, error) {
 	s.count(len(fences))
-	return s.lateStore.Install(ctx, fences)
+	return s.FenceLater.Install(ctx, fences)
 }
 
 func (s countingStore) Read(ctx context.Context, t *orm.Table, key string) (orm.Row, error) {
 	s.count(0)
-	return s.lateStore.Read(ctx, t, key)
+	return s.FenceLater.Read(ctx, t, key)
 }
 
 func (s countingStore) LoadFence(ctx context.Context, t *orm.Table, key string, first orm.Token) (orm.Row, error) {
 	s.count(1)
-	return s.lateStore.LoadFence(ctx, t, key, first)
+	return s.FenceLater.LoadFence(ctx, t, key, first)
 }
 
 func (s countingStore) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {
@@ -222,10 +215,10 @@ func (s countingStore) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]o
 	if !isPolled && !slices.Contains(q.Where, newestRows) {
 		s.count(0)
 	}
-	return s.lateStore.Find(ctx, t, q)
+	return s.FenceLater.Find(ctx, t, q)
 }
 
 func (s countingStore) SwapToken(ctx context.Context, t *orm.Table, key string, was, next orm.Token) (orm.Token, error) {
 	s.count(0)
-	return s.lateStore.SwapToken(ctx, t, key, was, next)
+	return s.FenceLater.SwapToken(ctx, t, key, was, next)
 }

@@ -43,7 +43,7 @@ type world struct {
 
 // store is a database that can be down.
 type store struct {
-	orm.TokenSwapper
+	orm.Store
 	down *atomic.Bool
 }
 
@@ -51,7 +51,7 @@ func (s *store) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, er
 	if s.down.Load() {
 		return nil, errors.New("the database is down")
 	}
-	return s.TokenSwapper.Save(ctx, groups)
+	return s.Store.Save(ctx, groups)
 }
 
 func newWorld(t *testing.T) *world { return newSmallWorld(t, 0) }

@@ -98,7 +98,7 @@ func (f *sharedFile) release() error {
 
 // sharedStore is one user's view of a sharedFile.
 type sharedStore struct {
-	orm.TokenSwapper
+	orm.Store
 	release func() error
 }
 

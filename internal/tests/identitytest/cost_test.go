@@ -138,20 +138,11 @@ func TestTimeoutAppliesToEachRequest(t *testing.T) {
 }
 
 // cachingStore is a wrapper that never refreshes the result of Find.
-type cachingStore struct {
-	orm.FenceLater
-	tokens orm.TokenStore
-}
+type cachingStore struct{ orm.FenceLater }
+
+func (cachingStore) Capabilities() orm.Capabilities { return orm.Capabilities{} }
 
 func (cachingStore) Find(context.Context, *orm.Table, orm.Query) ([]orm.Row, error) { return nil, nil }
-
-func (s cachingStore) Tokens(ctx context.Context, t *orm.Table, after string, limit int) ([]orm.Row, error) {
-	return s.tokens.Tokens(ctx, t, after, limit)
-}
-
-func (s cachingStore) ClearTokens(ctx context.Context, t *orm.Table, first, last string) error {
-	return s.tokens.ClearTokens(ctx, t, first, last)
-}
 
 // closingDatabase records the order of CloseIdle and the writes.
 type closingDatabase struct {
@@ -169,7 +160,7 @@ func (d *closingDatabase) Swap(ctx context.Context, was, next identity.Record) (
 func TestRelease(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		live, p := newDatabase(), identity.NewProcess()
-		db := &closingDatabase{Database: openOn(t, cachingStore{live.Late(), live})}
+		db := &closingDatabase{Database: openOn(t, cachingStore{live.Late()})}
 		require.NoError(t, p.Acquire(t.Context(), db, slog.New(slog.DiscardHandler)))
 		require.NoError(t, p.Release(t.Context()))
 		require.True(t, readLease(t, live).Released, "a cache of Find must not hide the lease")

@@ -44,11 +44,11 @@ type session struct {
 	cut  atomic.Bool // the node cannot reach the database
 }
 
-var _ orm.TokenSwapper = (*session)(nil)
+var _ orm.Store = (*session)(nil)
 
-// Capabilities implements orm.Store.
+// Capabilities implements orm.Store. Exclusive turns off the heartbeats, which have no table here.
 func (s *session) Capabilities() orm.Capabilities {
-	return orm.Capabilities{AtomicGroups: true, Writers: 2}
+	return orm.Capabilities{Writers: 2, Exclusive: true}
 }
 
 // Migrate implements orm.Store.
@@ -201,7 +201,7 @@ func (s *session) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, 
 	return s.request(ctx, func() []orm.Outcome { return s.apply(groups) })
 }
 
-// SwapToken implements orm.TokenSwapper.
+// SwapToken implements orm.Store.
 func (s *session) SwapToken(ctx context.Context, t *orm.Table, key string, was, next orm.Token) (orm.Token, error) {
 	f := s.draw()
 	if err := s.travel(ctx, f.there); err != nil {
@@ -278,4 +278,35 @@ func (d *database) applyLocked(g orm.Group) orm.Outcome {
 		}
 	}
 	return orm.Saved
+}
+
+// Tokens implements orm.Store, for the rows that Find returns.
+func (s *session) Tokens(ctx context.Context, t *orm.Table, after string, limit int) ([]orm.Row, error) {
+	return s.Find(ctx, t, orm.Query{Limit: limit, After: &orm.Position{Key: after}})
+}
+
+// Purge implements orm.Store. It keeps the rows, because the simulation checks that the token of a row only grows.
+func (*session) Purge(context.Context, *orm.Table, []orm.Row) error { return nil }
+
+// EmptyRows is not needed by the game.
+func (*session) EmptyRows(context.Context, *orm.Table, string, int) ([]orm.Row, string, error) {
+	return nil, "", errors.ErrUnsupported
+}
+
+// Count is not needed by the game.
+func (*session) Count(context.Context, *orm.Table, []orm.Condition) (int64, error) {
+	return 0, errors.ErrUnsupported
+}
+
+// ClearTokens is not needed by the game.
+func (*session) ClearTokens(context.Context, *orm.Table, string, string) error {
+	return errors.ErrUnsupported
+}
+
+// ListTables is not needed by the game.
+func (*session) ListTables(context.Context) ([]*orm.Table, error) { return nil, errors.ErrUnsupported }
+
+// ScanRows is not needed by the game.
+func (*session) ScanRows(context.Context, *orm.Table, *orm.Position, int) ([]orm.Write, error) {
+	return nil, errors.ErrUnsupported
 }

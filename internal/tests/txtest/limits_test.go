@@ -26,13 +26,8 @@ import (
 type volatileStore struct{ *ormtest.Memory }
 
 func (volatileStore) Capabilities() orm.Capabilities {
-	return orm.Capabilities{AtomicGroups: true, VolatileLoads: true}
+	return orm.Capabilities{VolatileLoads: true, Exclusive: true}
 }
-
-// looseStore has no atomic groups, as a standalone MongoDB.
-type looseStore struct{ *ormtest.Memory }
-
-func (looseStore) Capabilities() orm.Capabilities { return orm.Capabilities{} }
 
 // never is a step that must not run.
 func never(t *testing.T) Script {
@@ -181,16 +176,6 @@ func TestKindsThatCannotHaveSteps(t *testing.T) {
 		require.ErrorContains(t, err, want)
 	}
 	require.ErrorIs(t, node.Register(troupe.Virtual[reader]("a")), troupe.ErrBadHandler)
-}
-
-func TestStoreWithoutTransactions(t *testing.T) {
-	simulate(t, options{store: looseStore{ormtest.NewMemory()}}, func(t *testing.T, w *world) {
-		err := w.atomically(w.step(0, never(t)), w.step(1, never(t)))
-		requireNotCommitted(t, err, troupe.ErrBadConfig)
-		require.ErrorContains(t, err, "does not support transactions: it cannot write several documents atomically")
-	})
-	_, ok := orm.Swapper(struct{ orm.Store }{ormtest.NewMemory()})
-	require.False(t, ok)
 }
 
 func TestParticipantsOnDifferentDatabases(t *testing.T) {

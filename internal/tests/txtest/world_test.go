@@ -159,8 +159,6 @@ type store struct {
 	down  atomic.Bool
 }
 
-func (s *store) PassesThroughTo() orm.Store { return s.Store }
-
 func (s *store) Close() error { return nil }
 
 func (s *store) LoadFence(ctx context.Context, t *orm.Table, key string, first orm.Token) (orm.Row, error) {
@@ -199,8 +197,7 @@ func (s *store) SwapToken(ctx context.Context, t *orm.Table, key string, was, ne
 	if s.down.Load() {
 		return orm.Token{}, errNetwork
 	}
-	swapper, _ := orm.Swapper(s.Store)
-	apply := func() (orm.Token, error) { return swapper.SwapToken(context.WithoutCancel(ctx), t, key, was, next) }
+	apply := func() (orm.Token, error) { return s.Store.SwapToken(context.WithoutCancel(ctx), t, key, was, next) }
 	s.world.mu.Lock()
 	hook := s.world.swap
 	s.world.mu.Unlock()
@@ -210,12 +207,17 @@ func (s *store) SwapToken(ctx context.Context, t *orm.Table, key string, was, ne
 	return hook(apply)
 }
 
+func (s *store) Purge(ctx context.Context, t *orm.Table, rows []orm.Row) error {
+	if s.down.Load() {
+		return errNetwork
+	}
+	return s.Store.Purge(ctx, t, rows)
+}
+
 type laterStore struct {
 	*store
 	later orm.FenceLater
 }
-
-func (s laterStore) PassesThroughTo() orm.Store { return s.store }
 
 func (s laterStore) Read(ctx context.Context, t *orm.Table, key string) (orm.Row, error) {
 	if s.down.Load() {

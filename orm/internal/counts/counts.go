@@ -39,7 +39,7 @@ type progress struct {
 	from string
 }
 
-// Count implements orm.CountStore. exact is the statement that checks the data of each matching row,
+// Count implements orm.Store. exact is the statement that checks the data of each matching row,
 // and args are the values of where.
 func (c *Counter) Count(ctx context.Context, t Table, where []orm.Condition, exact string, args []any) (n int64, err error) {
 	query, ok := c.DB.indexOnly(t, where)

@@ -176,7 +176,7 @@ func isEmpty(row orm.Row) bool { return row.Data == nil }
 
 func positionOf(row orm.Row) *orm.Position { return &orm.Position{Key: row.Key, Value: row.Order} }
 
-// Split returns the results of orm.PurgeStore.EmptyRows for a page of rows that was read with limit.
+// Split returns the results of orm.Store.EmptyRows for a page of rows that was read with limit.
 func Split(page []orm.Row, limit int) (empty []orm.Row, next string) {
 	if len(page) == limit {
 		next = page[limit-1].Key

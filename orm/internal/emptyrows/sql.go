@@ -160,7 +160,7 @@ func (s *SQL) Blank(ctx context.Context, keys []string) error {
 	return s.DB.Exec(ctx, sql, p.args...)
 }
 
-// EmptyRows implements orm.PurgeStore.
+// EmptyRows implements orm.Store.
 func (s *SQL) EmptyRows(ctx context.Context, after string, limit int) (empty []orm.Row, next string, err error) {
 	page, err := s.Keys(ctx, orm.Query{After: &orm.Position{Key: after}, Limit: limit})
 	if err != nil {
@@ -173,7 +173,7 @@ func (s *SQL) EmptyRows(ctx context.Context, after string, limit int) (empty []o
 // purgeRows is the number of rows of one DELETE.
 const purgeRows = 100
 
-// Purge implements orm.PurgeStore.
+// Purge implements orm.Store.
 func (s *SQL) Purge(ctx context.Context, rows []orm.Row) error {
 	from := "DELETE FROM " + s.quoted()
 	if s.KeyHint != "" { // only this form takes a hint

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Package listing recognizes a store's tables and columns among those of a database, for orm.CopyStore.ListTables.
+// Package listing recognizes a store's tables and columns among those of a database, for orm.Store.ListTables.
 package listing
 
 import (

@@ -63,8 +63,8 @@ func startCrowd(t *testing.T, store orm.Store, table *orm.Table) (stop func()) {
 		ended.Go(func() {
 			defer ctx.waits()
 			var err error
-			if counting, ok := store.(orm.CountStore); ok && i%2 == 0 {
-				_, err = counting.Count(ctx, table, where)
+			if i%2 == 0 {
+				_, err = store.Count(ctx, table, where)
 			} else {
 				_, err = store.Find(ctx, table, orm.Query{Where: where, Limit: 10})
 			}

@@ -44,27 +44,3 @@ type Failures interface {
 	// Affect reports whether the documents of the actor with a key are on such a shard.
 	Affect(key string) bool
 }
-
-// Marker is embedded in the MongoDB store. A wrapper that embeds the store inherits it.
-type Marker struct{ failures Failures }
-
-// NewMarker returns the Marker of a store.
-func NewMarker(failures Failures) Marker { return Marker{failures} }
-
-func (m Marker) shardFailures() Failures { return m.failures }
-
-type marked interface{ shardFailures() Failures }
-
-// IsMarked reports whether a store has the Marker.
-func IsMarked(store any) bool {
-	_, ok := store.(marked)
-	return ok
-}
-
-// FailuresOf returns nil for a store without the Marker.
-func FailuresOf(store any) Failures {
-	if m, ok := store.(marked); ok {
-		return m.shardFailures()
-	}
-	return nil
-}

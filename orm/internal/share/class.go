@@ -48,7 +48,7 @@ func Find(t *orm.Table, q orm.Query) Class {
 	return c
 }
 
-// Tokens returns the class of orm.TokenStore.Tokens.
+// Tokens returns the class of orm.Store.Tokens.
 func Tokens(t *orm.Table, limit int) Class { return Find(t, orm.Query{Limit: limit}) }
 
 // Scan returns the class of a count, or of another request that reads all matching rows.

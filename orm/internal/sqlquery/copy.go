@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// The parts of orm.CopyStore that the SQL stores share.
+// The parts of orm.Store that the SQL stores share.
 
 package sqlquery
 
@@ -63,7 +63,7 @@ type Scanner func(each func(read func(...any) error) error, query string, args .
 
 var errPageFull = errors.New("the page is full")
 
-// ScanRows implements orm.CopyStore.ScanRows.
+// ScanRows implements orm.Store.ScanRows.
 func (t *Table) ScanRows(scan Scanner, after *orm.Position, limit int) (page []orm.Write, err error) {
 	columns := "doc_key, generation, epoch, seq, schema_version, data"
 	for _, c := range t.Columns {

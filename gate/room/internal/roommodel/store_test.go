@@ -36,8 +36,6 @@ var errDatabase = errors.New("connection reset by the database")
 // A database keeps the rows of a store.
 type database interface {
 	orm.Store
-	orm.TokenSwapper
-	orm.PurgeStore
 	Late() orm.FenceLater
 }
 

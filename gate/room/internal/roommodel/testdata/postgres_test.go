@@ -60,7 +60,12 @@ func (d realDatabase) do(request func(context.Context)) {
 	done.Lock()
 }
 
-func (d realDatabase) Capabilities() orm.Capabilities { return d.store.Capabilities() }
+// Capabilities has Exclusive, because heartbeats in virtual time would be most of the requests.
+func (d realDatabase) Capabilities() orm.Capabilities {
+	can := d.store.Capabilities()
+	can.Exclusive, can.Self = true, nil
+	return can
+}
 
 func (d realDatabase) Late() orm.FenceLater { return d }
 
@@ -110,4 +115,29 @@ func (d realDatabase) EmptyRows(_ context.Context, t *orm.Table, after string, l
 func (d realDatabase) Purge(_ context.Context, t *orm.Table, rows []orm.Row) (err error) {
 	d.do(func(ctx context.Context) { err = d.store.Purge(ctx, t, rows) })
 	return err
+}
+
+func (d realDatabase) Count(_ context.Context, t *orm.Table, where []orm.Condition) (n int64, err error) {
+	d.do(func(ctx context.Context) { n, err = d.store.Count(ctx, t, where) })
+	return n, err
+}
+
+func (d realDatabase) Tokens(_ context.Context, t *orm.Table, after string, limit int) (rows []orm.Row, err error) {
+	d.do(func(ctx context.Context) { rows, err = d.store.Tokens(ctx, t, after, limit) })
+	return rows, err
+}
+
+func (d realDatabase) ClearTokens(_ context.Context, t *orm.Table, first, last string) (err error) {
+	d.do(func(ctx context.Context) { err = d.store.ClearTokens(ctx, t, first, last) })
+	return err
+}
+
+func (d realDatabase) ListTables(context.Context) (tables []*orm.Table, err error) {
+	d.do(func(ctx context.Context) { tables, err = d.store.ListTables(ctx) })
+	return tables, err
+}
+
+func (d realDatabase) ScanRows(_ context.Context, t *orm.Table, after *orm.Position, limit int) (page []orm.Write, err error) {
+	d.do(func(ctx context.Context) { page, err = d.store.ScanRows(ctx, t, after, limit) })
+	return page, err
 }
