@@ -38,9 +38,9 @@ func (q *Queue) backupDatabase() (*orm.DB, backupStore) {
 // backupIn returns the table of the backup, if the store can keep one and may outlive the queue's files: on a
 // server, or as the embedded store's backup.
 func backupIn(store orm.Store) (table backupStore, ok bool) {
-	_, isShared := store.(orm.TokenStore)
+	isShared := !store.Capabilities().Exclusive
 	_, hasBackups := store.(interface{ Backup(io.Writer) error })
-	return newBackupStore(store), (isShared || hasBackups) && store.Capabilities().Inserts
+	return newBackupStore(store), isShared || hasBackups
 }
 
 func (q *Queue) newBackup(db *orm.DB, table backupStore) *backup {

@@ -221,8 +221,8 @@ func (t backupStore) keysExcept(ctx context.Context, generation int64) (keys []s
 }
 
 func (t backupStore) keys(ctx context.Context, after string, limit int) ([]orm.Row, error) {
-	if shared, ok := t.store.(orm.TokenStore); ok {
-		return shared.Tokens(ctx, t.table, after, limit)
+	if !t.store.Capabilities().Exclusive {
+		return t.store.Tokens(ctx, t.table, after, limit)
 	}
 	return t.store.Find(ctx, t.table, orm.Query{Limit: min(limit, maxPage), After: &orm.Position{Key: after}})
 }

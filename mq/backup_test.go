@@ -388,44 +388,6 @@ func TestDeploysUnderLoad(t *testing.T) {
 	deploysUnderLoad(t, newContainer(t, Config{}))
 }
 
-func TestDeploysWithoutAtomicGroups(t *testing.T) {
-	testlevel.Long(t, "many restarts")
-	t.Parallel()
-	c := newContainer(t, Config{})
-	c.store = writeByWrite{c.shared}
-	c.deploy(c.stop)
-	deploysUnderLoad(t, c)
-}
-
-func TestReaderNeedsNoAtomicGroups(t *testing.T) {
-	t.Parallel()
-	p := &place{t: t, store: writeByWrite{storetest.New()}, cfg: Config{DataDir: t.TempDir(), requestTimeout: patience / 3}}
-	p.start()
-	defer p.stop()
-	p.write(1, 2, "a")
-	p.want(2, "a")
-	require.NotContains(t, p.log.String(), "level=ERROR")
-}
-
-// writeByWrite applies each write by itself, as MongoDB does.
-type writeByWrite struct{ *storetest.Shared }
-
-func (writeByWrite) Capabilities() orm.Capabilities { return orm.Capabilities{Inserts: true} }
-
-func (s writeByWrite) Save(ctx context.Context, groups []orm.Group) (outcomes []orm.Outcome, err error) {
-	for _, g := range groups {
-		outcome := []orm.Outcome{orm.Saved}
-		for i := 0; i < len(g) && outcome[0] == orm.Saved; i++ {
-			outcome, err = s.Shared.Save(ctx, []orm.Group{g[i : i+1]})
-			if err != nil {
-				return nil, err
-			}
-		}
-		outcomes = append(outcomes, outcome[0])
-	}
-	return outcomes, nil
-}
-
 func deploysUnderLoad(t *testing.T, c *container) {
 	const senders, receivers = 6, 4
 	rounds := 30

@@ -97,26 +97,11 @@ func (w *backupWrite) flush(ctx context.Context) error {
 	return nil
 }
 
-// commit writes the head together with other rows. A store without atomic groups gets the new rows first, so
-// that the head never names a missing row.
+// commit writes the head together with other rows.
 func (b *backup) commit(ctx context.Context, head []byte, writes []orm.Write) error {
 	b.token.Seq++
 	group := orm.Group{{Table: b.table, Key: headKey, Token: b.token, Schema: backupFormat, Data: head}}
-	atomically := b.store.Capabilities().AtomicGroups
-	var first orm.Group
-	for _, w := range writes {
-		if w.Mode == orm.Insert && !atomically {
-			first = append(first, w)
-		} else {
-			group = append(group, w)
-		}
-	}
-	if len(first) > 0 {
-		if err := b.save(ctx, first); err != nil {
-			return err
-		}
-	}
-	return b.save(ctx, group)
+	return b.save(ctx, append(group, writes...))
 }
 
 func (b *backup) save(ctx context.Context, group orm.Group) error {

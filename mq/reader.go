@@ -11,7 +11,6 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/postman"
-	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -39,7 +38,6 @@ type ReaderData struct {
 // decides the layout and the raises.
 type reader struct {
 	troupe.Actor
-	private.PartialSaves // see inheritHorizon
 
 	doc       orm.Doc[ReaderData]
 	pause     orm.Doc[ReaderData] // see pauseKey

@@ -90,7 +90,7 @@ type postgresStore struct {
 	store *postgres.Store
 }
 
-var _ orm.TokenStore = postgresStore{}
+var _ orm.Store = postgresStore{}
 
 func (s postgresStore) Capabilities() orm.Capabilities { return s.store.Capabilities() }
 
@@ -152,4 +152,19 @@ func (s postgresStore) EmptyRows(_ context.Context, t *orm.Table, after string, 
 func (s postgresStore) Purge(_ context.Context, t *orm.Table, rows []orm.Row) (err error) {
 	s.do(func(ctx context.Context) { err = s.store.Purge(ctx, t, rows) })
 	return err
+}
+
+func (s postgresStore) Count(_ context.Context, t *orm.Table, where []orm.Condition) (n int64, err error) {
+	s.do(func(ctx context.Context) { n, err = s.store.Count(ctx, t, where) })
+	return n, err
+}
+
+func (s postgresStore) ListTables(context.Context) (tables []*orm.Table, err error) {
+	s.do(func(ctx context.Context) { tables, err = s.store.ListTables(ctx) })
+	return tables, err
+}
+
+func (s postgresStore) ScanRows(_ context.Context, t *orm.Table, after *orm.Position, limit int) (page []orm.Write, err error) {
+	s.do(func(ctx context.Context) { page, err = s.store.ScanRows(ctx, t, after, limit) })
+	return page, err
 }
