@@ -3,6 +3,7 @@
 package orm
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -27,6 +28,15 @@ type Config struct {
 	// "type trophies". A node does not start if that looks like a rename, and its error gives the entry.
 	// Keep the entry as long as the documents exist.
 	Retired []string
+
+	// Import, if set, supplies the documents that are still in the game's former database. Load calls it
+	// for a document that has never been stored. doc points to a zero value of the document's type, and key is the
+	// document's key, such as "player/42". If Import fills doc and returns true, Load saves the document like a change.
+	// An error fails the load. Import is not called for ShortLived types and those of the library.
+	// DB.Read and queries see only saved documents.
+	//
+	// Import may block, and runs concurrently on any goroutine. It can be called again until the document is saved.
+	Import func(ctx context.Context, key string, doc any) (found bool, err error)
 
 	// FlushEvery limits how much a crash can lose: a change reaches the database at most this long
 	// after the turn that made it, if the database keeps up. Defaults to 1 s.

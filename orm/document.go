@@ -25,8 +25,7 @@ import (
 //
 // After Load, read and assign Data directly. Changes are detected by comparison after the actor has
 // run, and are written within Config.FlushEvery, or on deactivation at the latest. All documents of
-// one actor are written together, so the changes of one turn are never saved in part if the store
-// is atomic.
+// one actor are written together, so the changes of one turn are never saved in part.
 //
 // Use the methods and Data of a Doc only in its owner's turn. A loaded Doc must not be copied,
 // moved or overwritten. The zero value is ready for Load.
@@ -153,7 +152,7 @@ func (d *docCore) LoadKey(ctx context.Context, owner Owner, key string, goType r
 		}
 	}
 	if b.stale {
-		u.list(time.Now()) // upgraded: write it in its new form
+		u.list(time.Now()) // upgraded or imported
 	}
 	if u.tx != nil {
 		return u.tx.capture(b)
@@ -178,7 +177,6 @@ func (db *DB) adopt(ctx context.Context, owner Owner, ownerKey string, b *bindin
 	if db.shortLived[b.typ] {
 		u.hasShortLived.Store(true)
 	}
-	db.checkSavedTogether(u)
 	return u, nil
 }
 
@@ -266,6 +264,10 @@ func (db *DB) load(ctx context.Context, typ *Type, owner Owner, key string, live
 		db.trouble.loadFailed(err)
 		return nil, err
 	}
+	imported, err := db.importInto(ctx, &row, typ, key)
+	if err != nil {
+		return nil, err
+	}
 	pacer.Loaded(len(row.Data))
 	db.stats.add(CountLoads, 1)
 	db.cfg.Metrics.Observe(SampleLoadSeconds, time.Since(start).Seconds())
@@ -290,7 +292,7 @@ func (db *DB) load(ctx context.Context, typ *Type, owner Owner, key string, live
 				"type", typ.name, "key", key, "member", skipped.Unknown)
 		}
 	}
-	b.exists, b.stale = true, row.Schema < typ.version
+	b.exists, b.stale = true, imported || row.Schema < typ.version
 	b.tombstone = typ.isTombstone(live)
 	b.unused = isUnused(&row, b.tombstone)
 	typ.plan.Copy(b.shadow, live)
@@ -320,7 +322,7 @@ func fenceOf(owner Owner) (Fence, error) {
 }
 
 // Save makes the current state of all documents of this actor durable: if it returns nil, they
-// survive any crash. They are written in one transaction if the store has AtomicGroups. Save writes
+// survive any crash. They are written in one transaction. Save writes
 // only changed documents and blocks on the database.
 //
 // If Save fails, the documents stay dirty. ErrUnsaved means that ctx ended first; the write
