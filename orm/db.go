@@ -85,7 +85,7 @@ type DB struct {
 	behind  atomic.Bool // the oldest unsaved change is over MaxUnsavedAge
 
 	owner *identityStore
-	// foreignTables maps the name of a table whose type only other nodes have to its *Table.
+	// foreignTables maps the name of a table for which this DB has no type to its *Table.
 	foreignTables syncmap.Map
 
 	// allowsDrafts is set by private.AllowDrafts.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/internal/journal"
+	"github.com/troupe-go/troupe/internal/private"
 )
 
 // tokenPage is the number of rows per statement. It is small enough to avoid
@@ -136,9 +137,22 @@ func (db *DB) sortedTables() (tables []*Table) {
 	return tables
 }
 
-// eachTokenPage calls f with all rows of all tables, in pages that are not empty.
+// fencedTables returns the tables of the DB's types, and that of the queue's partitions if it has rows.
+func (db *DB) fencedTables(ctx context.Context) ([]*Table, error) {
+	queue := db.tableNamed(private.QueueLogTable)
+	if rows, err := db.store.Tokens(ctx, queue, "", 1); len(rows) == 0 {
+		return db.sortedTables(), ignoreSchemaError(err)
+	}
+	return append(db.sortedTables(), queue), db.store.Migrate(ctx, []*Table{queue}) // a store may need that before it writes
+}
+
+// eachTokenPage calls f with all rows of all fenced tables, in pages that are not empty.
 func (db *DB) eachTokenPage(ctx context.Context, f func(*Table, []Row) error) error {
-	for _, t := range db.sortedTables() {
+	tables, err := db.fencedTables(ctx)
+	if err != nil {
+		return fmt.Errorf("orm: fences of %s: %w", private.QueueLogTable, err)
+	}
+	for _, t := range tables {
 		for after := ""; ; {
 			rows, err := db.store.Tokens(ctx, t, after, tokenPage)
 			if err == nil && len(rows) > 0 {

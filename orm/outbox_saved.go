@@ -110,11 +110,11 @@ func (db *DB) outboxTypeOf(table string) *Type {
 	return nil
 }
 
-// tableNamed returns a table with outboxes for reads by key. During a deploy, only other nodes may have its type.
+// tableNamed returns a table for requests by key. If it has outboxes, only other nodes may have its type during a deploy.
 func (db *DB) tableNamed(name string) *Table {
 	if typ := db.outboxTypeOf(name); typ != nil {
 		return typ.table
 	}
-	table, _ := db.foreignTables.LoadOrStore(name, &Table{Name: name})
+	table, _ := db.foreignTables.LoadOrStore(name, &Table{Name: name, Extract: func(int, []byte) ([]any, error) { return nil, nil }})
 	return table.(*Table)
 }
