@@ -33,6 +33,14 @@ func (r *routes) of(to troupe.Ref) int {
 	return partition
 }
 
+func (r *routes) clone() *routes {
+	clone := new(routes)
+	for i := range r {
+		clone[i].Store(r[i].Load())
+	}
+	return clone
+}
+
 // routed is a part of each response to a request about a receiver.
 type routed struct {
 	// Partitions is 0, or head.Partitions of a partition that has refused the request with errMoved.
@@ -59,8 +67,9 @@ func (r *routes) isMoved(partition int, response routed) bool {
 // have been refused as moved. It returns the messages whose call has failed.
 func (q *Queue) byPartition(messages []Message, send func(partition int, messages []Message) (routed, error)) (failed []Message, _ error) {
 	var shares [MaxPartitions][]Message
+	known := q.routes.clone() // a change between two messages of one receiver would let the second overtake the first
 	for _, m := range messages {
-		partition := q.routes.of(m.To)
+		partition := known.of(m.To)
 		shares[partition] = append(shares[partition], m)
 	}
 	var mu sync.Mutex
