@@ -40,8 +40,9 @@ type trouble struct {
 	isResumed bool
 	// isSingle is set after a batch has panicked. Messages are then delivered singly, to find the cause.
 	isSingle bool
-	// verdict is why the message becomes a dead letter as soon as it is parked.
-	verdict string
+	// verdict is why the message with the sequence number condemned becomes a dead letter as soon as it is parked.
+	verdict   string
+	condemned uint64
 }
 
 type attempt struct {
@@ -272,7 +273,7 @@ func (a *attempt) noteFailure(first *Message, taken troupe.Taken, err error) (pa
 		signal(a.d.p.work) // to park them
 	}
 	if givesUp {
-		a.verdict = a.reason
+		a.verdict, a.condemned = a.reason, first.Seq
 		return time.Millisecond
 	}
 	return pause
@@ -293,6 +294,9 @@ func (a *attempt) noteAwayLocked() (pause time.Duration) {
 func (a *attempt) currentVerdict() (verdict string, tries int) {
 	a.d.mu.Lock()
 	defer a.d.mu.Unlock()
+	if a.condemned != a.messages[0].Seq { // earlier messages were parked while the receiver processed them
+		return "", 0
+	}
 	return a.verdict, a.tries + a.away
 }
 
@@ -303,7 +307,13 @@ func (a *attempt) deadLetter(ctx context.Context, verdict string, tries int) tim
 		return minPause
 	}
 	m := a.messages[0]
-	err := a.d.p.commit(ctx, func(s *state) error { return s.deadLetter(m, verdict, tries, time.Now()) })
+	isProcessed := a.isSavedAsProcessed(ctx, m)
+	err := a.d.p.commit(ctx, func(s *state) error {
+		if isProcessed {
+			return s.unpark(a.messages[:1])
+		}
+		return s.deadLetter(m, verdict, tries, time.Now())
+	})
 	if err != nil {
 		return a.noteOutage(err)
 	}
@@ -313,4 +323,15 @@ func (a *attempt) deadLetter(ctx context.Context, verdict string, tries int) tim
 	a.advanceLocked(1)
 	a.awaySince = awaySince // the receiver's next message need not wait for minAway again
 	return 0
+}
+
+// isSavedAsProcessed reports whether the receiver's document shows that only the response to an earlier delivery
+// is missing. The retry of a dead letter would then double the effect.
+func (a *attempt) isSavedAsProcessed(ctx context.Context, m *Message) bool {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	q, arrival := a.d.p.q, m.arrival(a.d.era)
+	box, _, err := q.database().StoredOutbox(ctx, q.currentName(a.to))
+	// An unreadable document is a usual cause of dead letters, so it must not prevent them.
+	return err == nil && arrival.Partitions == 0 && !box.In.Less(arrival.At)
 }
