@@ -5,6 +5,7 @@
 package queue
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -251,7 +252,7 @@ func (a *attempt) noteFailure(first *Message, taken troupe.Taken, err error) (pa
 	if err != nil {
 		taken.Failed = err.Error()
 	}
-	a.noteReasonLocked(taken.Failed)
+	a.noteReasonLocked(cmp.Or(taken.Failed, noText))
 	a.page = firstPage
 	for _, e := range a.recent {
 		e.isStalled.Store(true)

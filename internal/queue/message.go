@@ -95,6 +95,9 @@ func (m *Message) arrival(era uint64) troupe.Arrival {
 	}
 }
 
+// noText replaces an empty error text, because an empty reason means success.
+const noText = "an error without a text"
+
 // shorten returns valid UTF-8 of about limit bytes at most.
 func shorten(text string, limit int) string {
 	if len(text) <= limit {

@@ -153,7 +153,7 @@ func (w *worker) handle(id uint64, l *loan) {
 	}
 	result := settleRequest{Group: id, Seq: l.Message.Seq, Loan: l.Number}
 	if err != nil {
-		result.Failure, result.IsOutage = cmp.Or(shorten(err.Error(), maxText), "an error without a text"), errors.Is(err, ErrOutage)
+		result.Failure, result.IsOutage = cmp.Or(shorten(err.Error(), maxText), noText), errors.Is(err, ErrOutage)
 	}
 	if err != nil && l.Tries >= reportTries {
 		q.problems.report(faultEvents, fmt.Errorf("group %.100s, event %.100s: %w", w.group, w.event, err))
