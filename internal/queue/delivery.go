@@ -63,6 +63,8 @@ type line struct {
 	page     int
 	// oldest is Stored of its first parked message, if that has been read.
 	oldest int64
+	// suspected is the last message of a batch that has panicked. Those up to it are delivered singly, to find the cause.
+	suspected uint64
 
 	// failures counts the attempts since the last progress.
 	failures   int

@@ -39,8 +39,6 @@ type trouble struct {
 	awaySince time.Time
 	misses    int
 	isResumed bool
-	// isSingle is set after a batch has panicked. Messages are then delivered singly, to find the cause.
-	isSingle bool
 	// verdict is why the message with the sequence number condemned becomes a dead letter as soon as it is parked.
 	verdict   string
 	condemned uint64
@@ -145,18 +143,18 @@ func (a *attempt) choose(ctx context.Context) error {
 			a.messages = append(a.messages, &e.Message)
 		}
 	}
-	if n := batchSize(a.messages, a.isSingle); n < len(a.messages) {
+	if n := batchSize(a.messages, a.suspected); n < len(a.messages) {
 		a.messages, a.endsParked = a.messages[:n], 0
 	}
 	return nil
 }
 
 // batchSize returns how many of the messages can share a call. Their offsets must be comparable.
-func batchSize(messages []*Message, isSingle bool) int {
+func batchSize(messages []*Message, suspected uint64) int {
 	size := 0
 	for i, m := range messages {
 		size += len(m.Args)
-		if i > 0 && (isSingle || size > maxBatchBytes || m.Imported.Partitions != messages[0].Imported.Partitions) {
+		if i > 0 && (messages[0].Seq <= suspected || size > maxBatchBytes || m.Imported.Partitions != messages[0].Imported.Partitions) {
 			return i
 		}
 	}
@@ -260,7 +258,7 @@ func (a *attempt) noteFailure(first *Message, taken troupe.Taken, err error) (pa
 	var givesUp bool
 	switch hasPanicked := errors.Is(err, troupe.ErrPanic); {
 	case hasPanicked && len(a.messages) > 1:
-		a.isSingle, pause = true, minPause
+		a.suspected, pause = a.messages[len(a.messages)-1].Seq, minPause
 	case hasPanicked || err == nil:
 		pause = backoff.Backoff{Min: minPause, Max: maxPause}.Pause(a.tries)
 		a.tries++
