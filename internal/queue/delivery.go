@@ -241,6 +241,18 @@ func (d *delivery) dropLocked(l *line) {
 	signal(d.dropped)
 }
 
+// forgetMoved ends the pausing lines whose receivers a split has given to another partition. The others end at their
+// next attempt.
+func (d *delivery) forgetMoved() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, l := range d.lines {
+		if !d.p.owns(bucketOf(l.to)) && l.timer != nil && l.timer.Stop() {
+			d.removeLocked(l)
+		}
+	}
+}
+
 // resume retries the receivers that could not be reached or activated, and restarts their backoff. A receiver
 // whose handler has failed keeps its pause, because its attempts count toward Config.Tries.
 func (d *delivery) resume() {

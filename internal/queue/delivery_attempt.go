@@ -79,6 +79,9 @@ func (a *attempt) freeSlotLocked() {
 
 // try returns how long to wait before the next attempt.
 func (a *attempt) try(ctx context.Context) time.Duration {
+	if !a.d.p.owns(bucketOf(a.to)) {
+		return 0
+	}
 	if err := a.choose(ctx); err != nil {
 		return a.noteOutage(err)
 	}

@@ -218,7 +218,9 @@ func (p *partition) commitNext(w *writer) error {
 	if err != nil {
 		return err
 	}
-	p.partitions.Store(int32(c.head.Partitions))
+	if count := int32(c.head.Partitions); p.partitions.Swap(count) != count {
+		p.delivery.forgetMoved()
+	}
 	p.delivery.noteParked(c.parked)
 	p.delivery.add(c.appended)
 	p.groups.add(c.queued)
