@@ -107,6 +107,8 @@ func (q *Queue) checkReceiver(m *Message) {
 // Check returns why no actor can receive a message from outside, or nil.
 func (q *Queue) Check(m *Message) error {
 	switch {
+	case q.database() == nil:
+		return errNoDatabase
 	case len(m.Args) > MaxArgs:
 		return fmt.Errorf("the message has %d bytes, the limit is %d", len(m.Args), MaxArgs)
 	case len(m.Method) > MaxMethod:
