@@ -90,8 +90,13 @@ func (a attachment) InstanceEnded() {
 
 // operation is a request to a partition. Its function runs outside of the actor's turn, and may block.
 type operation[A, R any] struct {
-	method *troupe.Method[A, R]
+	method *troupe.Method[single[A], single[R]]
 	serve  func(p *partition, ctx context.Context, args *A) (R, error)
+}
+
+// single makes a value the only argument or result of a handler, whatever fields it has.
+type single[T any] struct {
+	Value T `troupe:"1"`
 }
 
 // none is the arguments or the result of an operation that has none.
@@ -100,9 +105,12 @@ type none = struct{}
 // newOperation returns an operation with a number for the wire. The numbers up to 4 belong to earlier versions.
 func newOperation[A, R any](name string, number int32, serve func(*partition, context.Context, *A) (R, error)) *operation[A, R] {
 	o := &operation[A, R]{serve: serve}
-	o.method = &troupe.Method[A, R]{Name: name, Number: number, Invoke: func(_ context.Context, self any, args *A, _ *R) error {
-		return o.handle(self.(*actor), *args)
-	}}
+	o.method = &troupe.Method[single[A], single[R]]{
+		Name: name, Number: number,
+		Invoke: func(_ context.Context, self any, args *single[A], _ *single[R]) error {
+			return o.handle(self.(*actor), args.Value)
+		},
+	}
 	return o
 }
 
@@ -145,5 +153,6 @@ func (o *operation[A, R]) call(ctx context.Context, q *Queue, partition int, arg
 	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	return troupe.Invoke(ctx, troupe.HandleOf(q.node.WhileDraining(), actorOf(partition)), o.method, args)
+	result, err := troupe.Invoke(ctx, troupe.HandleOf(q.node.WhileDraining(), actorOf(partition)), o.method, single[A]{args})
+	return result.Value, err
 }
