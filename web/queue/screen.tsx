@@ -11,9 +11,7 @@ interface Overview {
   trouble?: string;
   reader: string;
   partitions?: number;
-  servers: { name: string; current: boolean }[] | null;
   waiting: number;
-  partial?: boolean;
   parked?: number;
   oldest?: string;
   dead: number;
@@ -35,7 +33,6 @@ interface Dead {
 const t = words(
   {
     letters: "Durable messages", waiting: "pending", parked: "parked", oldest: "the oldest for", reader: "reader on", partitions: "partitions", none: "No messages are pending.",
-    servers: "Stored on", behind: "down or behind: do not stop another server",
     late: "Delayed receivers", slow: "slow, or has a backlog", dead: "Dead letters", nobody: "No dead letters.", more: "the first 100 of",
     actor: "Actor", since: "For", tries: "Tries", why: "Last error", letter: "Message", from: "From", reason: "Reason", age: "Age", invalid: "no receiver",
     again: "Retry", away: "Discard", againNote: "The message is sent once more, as a new message.", awayNote: "The message is deleted permanently.",
@@ -43,7 +40,6 @@ const t = words(
   },
   {
     letters: "消息", waiting: "等待中", parked: "已暂存", oldest: "最早一条已等待", reader: "读取节点", partitions: "个分区", none: "所有消息均已送达。",
-    servers: "保存于", behind: "离线或落后：请勿停止其他服务器",
     late: "消息在等待的 actor", slow: "较慢，或同时消息过多", dead: "死信", nobody: "没有死信。", more: "仅显示前 100 条，共",
     actor: "Actor", since: "已等待", tries: "次数", why: "最近的错误", letter: "消息", from: "来自", reason: "原因", age: "时间", invalid: "无接收者",
     again: "重新发送", away: "丢弃", againNote: "消息将作为新消息发送一次。", awayNote: "将永久删除。",
@@ -52,10 +48,10 @@ const t = words(
 );
 
 /** `isStale` means that the last request has failed. */
-function pendingText({ waiting, partial, parked, oldest }: Overview, isStale: boolean): string {
-  if (isStale || (partial && waiting === 0)) return t("unknown");
+function pendingText({ waiting, ready, parked, oldest }: Overview, isStale: boolean): string {
+  if (isStale || (!ready && waiting === 0)) return t("unknown");
   if (waiting === 0) return t("none");
-  const number = partial ? `${t("atLeast")} ${count(waiting)}` : count(waiting);
+  const number = ready ? count(waiting) : `${t("atLeast")} ${count(waiting)}`;
   return `${number} ${t("waiting")}${parked ? ` (${count(parked)} ${t("parked")})` : ""}${oldest ? `, ${t("oldest")} ${ago(oldest)}` : ""}`;
 }
 
@@ -68,9 +64,6 @@ function Queue({ place }: { place: Place }): JSX.Element {
       {state && (
         <Panel title={t("letters")} note={state.reader && `${(state.partitions ?? 1) > 1 ? `${state.partitions} ${t("partitions")} · ` : ""}${t("reader")} ${state.reader}`}>
           <p>{pendingText(state, !!trouble)}</p>
-          {(state.servers?.length ?? 0) > 1 && (
-            <p>{t("servers")} {state.servers!.map((s, i) => <>{i > 0 && ", "}{s.current ? s.name : <span class="bad">{s.name} ({t("behind")})</span>}</>)}</p>
-          )}
         </Panel>
       )}
       {(state?.troubles?.length ?? 0) > 0 && (
@@ -86,6 +79,9 @@ function Queue({ place }: { place: Place }): JSX.Element {
     </>
   );
 }
+
+/** An actor's name has a slash between its kind and its key. */
+const hasReceiver = (l: Dead): boolean => !!l.consumer || l.actor.includes("/");
 
 /** `total` is undefined while the queue cannot be read. */
 function Letters({ place, total }: { place: Place; total: number | undefined }): JSX.Element {
@@ -108,8 +104,8 @@ function Letters({ place, total }: { place: Place; total: number | undefined }):
         <Table head={[t("letter"), t("from"), t("reason"), `#${t("tries")}`, `#${t("age")}`, ""]}>
           {dead!.map((l) => (
             <tr key={l.number}>
-              <td>{!l.method ? t("invalid") : l.consumer ? <code>{l.actor}</code> : <Ref of={l.actor} place={place} />} {l.method}</td><td>{l.from.includes("/") ? <Ref of={l.from} place={place} /> : l.from}</td><td>{l.reason}</td><td class="n">{l.tries}</td><td class="n">{ago(l.at)}</td>
-              <td>{mayChange && <>{l.method && !l.rolledBack && <button onClick={() => act(l, "again")}>{t("again")}</button>} <button class="danger" onClick={() => act(l, "away")}>{t("away")}</button></>}</td>
+              <td>{!hasReceiver(l) ? t("invalid") : l.consumer ? <code>{l.actor}</code> : <Ref of={l.actor} place={place} />} {l.method}</td><td>{l.from.includes("/") ? <Ref of={l.from} place={place} /> : l.from}</td><td>{l.reason}</td><td class="n">{l.tries}</td><td class="n">{ago(l.at)}</td>
+              <td>{mayChange && <>{hasReceiver(l) && !l.rolledBack && <button onClick={() => act(l, "again")}>{t("again")}</button>} <button class="danger" onClick={() => act(l, "away")}>{t("away")}</button></>}</td>
             </tr>
           ))}
         </Table>

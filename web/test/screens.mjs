@@ -15,7 +15,7 @@ async function queueReady(page, admin) {
   const deadline = Date.now() + timeout;
   for (;;) {
     const state = await (await page.request.get(`${admin}queue/overview`)).json();
-    if (state.ready && state.servers?.every((s) => s.current)) return;
+    if (state.ready) return;
     assert.ok(Date.now() < deadline, `the queue is not ready: ${JSON.stringify(state)}`);
     await page.waitForTimeout(200);
   }
@@ -45,7 +45,6 @@ async function run(url, browser) {
     await queueReady(page, admin);
     await page.goto(`${admin}queue/`);
     await page.waitForSelector("text=No messages are pending.");
-    await page.waitForSelector("text=Stored on node-1, node-2, node-3");
     await page.waitForSelector("text=/reader on \\S+/");
     await page.waitForSelector("text=No dead letters.");
     await shoot(page, "queue");
@@ -54,11 +53,11 @@ async function run(url, browser) {
     // The example has no failing handler, so these two responses are replaced.
     const at = new Date(Date.now() - 3_600_000).toISOString();
     const replies = {
-      overview: { ready: true, reader: "node-1", partitions: 8, servers: [], waiting: 12, parked: 9, oldest: at, dead: 4, troubles: [{ actor: "player/7", since: at, reason: "no such item", tries: 4 }] },
+      overview: { ready: true, reader: "node-1", partitions: 8, waiting: 12, parked: 9, oldest: at, dead: 4, troubles: [{ actor: "player/7", since: at, reason: "no such item", tries: 4 }] },
       dead: [
         { number: 1, actor: "player/7", method: "Grant", from: "shop/eu1", reason: "no such item", tries: 15, at },
-        { number: 2, actor: "consumer mailer-purchase", consumer: "mailer-purchase", method: "purchase", from: "player/7", reason: "no mail server", tries: 15, at },
-        { number: 3, actor: "nobody", method: "", from: "shop/eu1", reason: "invalid subject", tries: 0, at },
+        { number: 2, actor: "consumer mailer", consumer: "mailer", method: "purchase", from: "player/7", reason: "no mail server", tries: 15, at },
+        { number: 3, actor: "nobody", method: "Grant", from: "shop/eu1", reason: "invalid subject", tries: 0, at },
         { number: 4, actor: "player/8", method: "Grant", from: "player/7", reason: "rolled back; do not retry", rolledBack: true, tries: 0, at },
       ],
     };
@@ -77,7 +76,7 @@ async function run(url, browser) {
     await page.unrouteAll({ behavior: "wait" });
   });
   await step("queue: a count that cannot be read is unknown", async () => {
-    await page.route("**/queue/overview", (route) => route.fulfill({ json: { ready: false, trouble: "no leader", reader: "", waiting: 0, partial: true, dead: 0 } }));
+    await page.route("**/queue/overview", (route) => route.fulfill({ json: { ready: false, trouble: "partition 1 does not respond", reader: "", waiting: 0, dead: 0 } }));
     await page.waitForSelector("text=The number of pending messages is unknown.");
     await page.waitForSelector(".panel:has-text('Dead letters') .empty:has-text('Unknown')");
     await look(page, "queue-unknown");
