@@ -63,6 +63,8 @@ type line struct {
 	page     int
 	// oldest is Stored of its first parked message, if that has been read.
 	oldest int64
+	// suspected is the last message of a batch that has panicked. Those up to it are delivered singly, to find the cause.
+	suspected uint64
 
 	// failures counts the attempts since the last progress.
 	failures   int
@@ -237,6 +239,18 @@ func (d *delivery) dropLocked(l *line) {
 	d.removeLocked(l)
 	d.backlog.noteDropped(l)
 	signal(d.dropped)
+}
+
+// forgetMoved ends the pausing lines whose receivers a split has given to another partition. The others end at their
+// next attempt.
+func (d *delivery) forgetMoved() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, l := range d.lines {
+		if !d.p.owns(bucketOf(l.to)) && l.timer != nil && l.timer.Stop() {
+			d.removeLocked(l)
+		}
+	}
 }
 
 // resume retries the receivers that could not be reached or activated, and restarts their backoff. A receiver

@@ -5,6 +5,7 @@
 package queue
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -38,10 +39,9 @@ type trouble struct {
 	awaySince time.Time
 	misses    int
 	isResumed bool
-	// isSingle is set after a batch has panicked. Messages are then delivered singly, to find the cause.
-	isSingle bool
-	// verdict is why the message becomes a dead letter as soon as it is parked.
-	verdict string
+	// verdict is why the message with the sequence number condemned becomes a dead letter as soon as it is parked.
+	verdict   string
+	condemned uint64
 }
 
 type attempt struct {
@@ -79,6 +79,9 @@ func (a *attempt) freeSlotLocked() {
 
 // try returns how long to wait before the next attempt.
 func (a *attempt) try(ctx context.Context) time.Duration {
+	if !a.d.p.owns(bucketOf(a.to)) {
+		return 0
+	}
 	if err := a.choose(ctx); err != nil {
 		return a.noteOutage(err)
 	}
@@ -143,18 +146,18 @@ func (a *attempt) choose(ctx context.Context) error {
 			a.messages = append(a.messages, &e.Message)
 		}
 	}
-	if n := batchSize(a.messages, a.isSingle); n < len(a.messages) {
+	if n := batchSize(a.messages, a.suspected); n < len(a.messages) {
 		a.messages, a.endsParked = a.messages[:n], 0
 	}
 	return nil
 }
 
 // batchSize returns how many of the messages can share a call. Their offsets must be comparable.
-func batchSize(messages []*Message, isSingle bool) int {
+func batchSize(messages []*Message, suspected uint64) int {
 	size := 0
 	for i, m := range messages {
 		size += len(m.Args)
-		if i > 0 && (isSingle || size > maxBatchBytes || m.Imported.Partitions != messages[0].Imported.Partitions) {
+		if i > 0 && (messages[0].Seq <= suspected || size > maxBatchBytes || m.Imported.Partitions != messages[0].Imported.Partitions) {
 			return i
 		}
 	}
@@ -250,7 +253,7 @@ func (a *attempt) noteFailure(first *Message, taken troupe.Taken, err error) (pa
 	if err != nil {
 		taken.Failed = err.Error()
 	}
-	a.noteReasonLocked(taken.Failed)
+	a.noteReasonLocked(cmp.Or(taken.Failed, noText))
 	a.page = firstPage
 	for _, e := range a.recent {
 		e.isStalled.Store(true)
@@ -258,7 +261,7 @@ func (a *attempt) noteFailure(first *Message, taken troupe.Taken, err error) (pa
 	var givesUp bool
 	switch hasPanicked := errors.Is(err, troupe.ErrPanic); {
 	case hasPanicked && len(a.messages) > 1:
-		a.isSingle, pause = true, minPause
+		a.suspected, pause = a.messages[len(a.messages)-1].Seq, minPause
 	case hasPanicked || err == nil:
 		pause = backoff.Backoff{Min: minPause, Max: maxPause}.Pause(a.tries)
 		a.tries++
@@ -272,7 +275,7 @@ func (a *attempt) noteFailure(first *Message, taken troupe.Taken, err error) (pa
 		signal(a.d.p.work) // to park them
 	}
 	if givesUp {
-		a.verdict = a.reason
+		a.verdict, a.condemned = a.reason, first.Seq
 		return time.Millisecond
 	}
 	return pause
@@ -293,6 +296,9 @@ func (a *attempt) noteAwayLocked() (pause time.Duration) {
 func (a *attempt) currentVerdict() (verdict string, tries int) {
 	a.d.mu.Lock()
 	defer a.d.mu.Unlock()
+	if a.condemned != a.messages[0].Seq { // earlier messages were parked while the receiver processed them
+		return "", 0
+	}
 	return a.verdict, a.tries + a.away
 }
 
@@ -303,7 +309,13 @@ func (a *attempt) deadLetter(ctx context.Context, verdict string, tries int) tim
 		return minPause
 	}
 	m := a.messages[0]
-	err := a.d.p.commit(ctx, func(s *state) error { return s.deadLetter(m, verdict, tries, time.Now()) })
+	isProcessed := a.isSavedAsProcessed(ctx, m)
+	err := a.d.p.commit(ctx, func(s *state) error {
+		if isProcessed {
+			return s.unpark(a.messages[:1])
+		}
+		return s.deadLetter(m, verdict, tries, time.Now())
+	})
 	if err != nil {
 		return a.noteOutage(err)
 	}
@@ -313,4 +325,15 @@ func (a *attempt) deadLetter(ctx context.Context, verdict string, tries int) tim
 	a.advanceLocked(1)
 	a.awaySince = awaySince // the receiver's next message need not wait for minAway again
 	return 0
+}
+
+// isSavedAsProcessed reports whether the receiver's document shows that only the response to an earlier delivery
+// is missing. The retry of a dead letter would then double the effect.
+func (a *attempt) isSavedAsProcessed(ctx context.Context, m *Message) bool {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	q, arrival := a.d.p.q, m.arrival(a.d.era)
+	box, _, err := q.database().StoredOutbox(ctx, q.currentName(a.to))
+	// An unreadable document is a usual cause of dead letters, so it must not prevent them.
+	return err == nil && arrival.Partitions == 0 && !box.In.Less(arrival.At)
 }
