@@ -103,11 +103,11 @@ func (n *Node) releaseDatabases(ctx context.Context) {
 	if n.cluster != nil {
 		return
 	}
-	release := n.process().Release
-	if n.aborted.Load() { // the caller may never stop the queue
-		release = n.process().ReleaseNow
+	p := n.process()
+	if p.OutlastsNode && !n.aborted.Load() {
+		return
 	}
-	err := release(ctx)
+	err := p.Release(ctx)
 	if err != nil && !n.aborted.Load() {
 		n.log.Warn("troupe: failed to release the database, a successor waits 3 s longer", "err", err)
 	}

@@ -47,7 +47,7 @@ type Member struct {
 // ListenAddr returns ClusterConfig.Listen, or "" for a standalone node. Member.Addr is the address that
 // other nodes dial.
 //
-// Used by package mq for its servers; applications do not need it.
+// Used by packages gate and server; applications do not need it.
 func (n *Node) ListenAddr() string {
 	if n.cfg.Cluster == nil {
 		return ""
@@ -66,12 +66,6 @@ type MemberEvent struct {
 func (m *Member) same(o *Member) bool {
 	return m.Draining == o.Draining && m.Addr == o.Addr && m.Voter == o.Voter && m.Version == o.Version &&
 		slices.Equal(m.Kinds, o.Kinds) && slices.Equal(m.Roles, o.Roles)
-}
-
-// registers reports whether the member has registered a clustered kind, also if it does not host that kind now.
-func (m Member) registers(kind string) bool {
-	hash := kindHash(kind)
-	return slices.ContainsFunc(m.kindTerms, func(t kindTerm) bool { return t.hash == hash })
 }
 
 // view is an immutable snapshot of the members.

@@ -9,8 +9,7 @@
 //	unable to serve ──> the node asks whether other nodes are able
 //	   │ another node has been able for confirmTime
 //	   ▼
-//	the node stops hosting the persistent kinds, so new activations go elsewhere.
-//	Without its queue, it hands its actors over. Without its database, it freezes them
+//	the node stops hosting the persistent kinds, so new activations go elsewhere, and freezes their actors
 //	   │ UnsavedLimit
 //	   ▼
 //	the node drops the frozen instances as after a crash, and moves their claims
@@ -19,9 +18,8 @@
 // kinds again when it is able, or when they have no other host.
 //
 // A node asks by writing the key "unsaved/<node>" to the Raft log. Each able node answers with the key
-// "saves/<itself>/<node>" and the same value. A node that lacks only its queue counts as able for a node
-// that lacks its database. The first key also tells the next owners that writes of the previous owner
-// may still arrive (Actor.Undisturbed).
+// "saves/<itself>/<node>" and the same value. The first key also tells the next owners that writes of the
+// previous owner may still arrive (Actor.Undisturbed).
 
 package troupe
 
@@ -29,7 +27,6 @@ import (
 	"context"
 	"errors"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/troupe-go/troupe/internal/cluster/metastore"
@@ -42,8 +39,6 @@ const (
 	// confirmTime is how long a node waits after the first answer. At the end of an outage of all nodes, this
 	// node then recovers too, and keeps its actors. Otherwise the answers of the other nodes arrive meanwhile.
 	confirmTime = 3 * time.Second
-	// queueSuffix ends the question of a node that lacks only its queue.
-	queueSuffix = " queue"
 )
 
 // saverWatch acts on the serving status of a cluster member. It belongs to runSavers.
@@ -81,7 +76,7 @@ func (s *saverWatch) check() {
 		s.setFrozen(s.savesFail)
 		s.host() // again, if the cluster could not be told
 		if !status.Failing {
-			s.answer(true)
+			s.answer()
 		}
 		return
 	}
@@ -90,13 +85,8 @@ func (s *saverWatch) check() {
 	if s.savesFail {
 		s.freeze() // before the question, which can block
 	}
-	lacksDatabase := status.Need == serving.Database
-	able := s.ask(ctx, lacksDatabase)
-	if !lacksDatabase && !s.savesFail {
-		defer s.answer(false) // last, because it can block
-	}
-	othersHaveDatabase := lacksDatabase && len(able) > 0
-	s.setFrozen(s.savesFail || othersHaveDatabase)
+	able := s.ask(ctx)
+	s.setFrozen(s.savesFail || len(able) > 0)
 	if s.hasOrphanedKind() {
 		s.question, s.answered = "", time.Time{} // the answers are outdated
 		s.host()
@@ -111,29 +101,20 @@ func (s *saverWatch) check() {
 	expired := limit > 0 && aloneFor >= limit && failedAlone
 	for _, k := range s.cl.node.sortedKinds() {
 		hosts := s.ableHosts(k, able)
-		if len(hosts) == 0 || !s.unhost(ctx, k) {
+		if len(hosts) == 0 || !s.unhost(ctx, k) || !expired {
 			continue
 		}
-		switch {
-		case lacksDatabase && expired:
-			s.logLoss(k, status.Since)
-			s.moveAway(k, hosts, (*cell).giveUpUnsaved)
-			s.cl.node.transactions.abandon(k)
-		case !lacksDatabase:
-			s.moveAway(k, hosts, (*cell).beginHandOff)
-		}
+		s.logLoss(k, status.Since)
+		s.moveAway(k, hosts)
+		s.cl.node.transactions.abandon(k)
 	}
 }
 
 // ask returns the nodes that are able to serve, or none until confirmTime after the first answer.
-func (s *saverWatch) ask(ctx context.Context, lacksDatabase bool) map[string]bool {
+func (s *saverWatch) ask(ctx context.Context) map[string]bool {
 	cl := s.cl
-	needChanged := lacksDatabase == lacksOnlyQueue(s.question)
-	if s.question == "" || needChanged {
+	if s.question == "" {
 		s.question = strconv.FormatInt(time.Now().UnixNano(), 10)
-		if !lacksDatabase {
-			s.question += queueSuffix
-		}
 	}
 	s.hasKey = true
 	if !s.put(ctx, s.key(), s.question) {
@@ -142,9 +123,8 @@ func (s *saverWatch) ask(ctx context.Context, lacksDatabase bool) map[string]boo
 	able := make(map[string]bool)
 	for _, m := range cl.view.Load().members {
 		kv, ok := cl.meta.Get("saves/" + m.Name + "/" + cl.node.name)
-		theirs, asksToo := cl.meta.Get(core.UnsavedPrefix + m.Name)
-		canHelp := !asksToo || lacksDatabase && lacksOnlyQueue(string(theirs.Value))
-		if ok && string(kv.Value) == s.question && canHelp {
+		_, asksToo := cl.meta.Get(core.UnsavedPrefix + m.Name)
+		if ok && string(kv.Value) == s.question && !asksToo {
 			able[m.Name] = true
 		}
 	}
@@ -160,8 +140,6 @@ func (s *saverWatch) ask(ctx context.Context, lacksDatabase bool) map[string]boo
 	}
 	return able
 }
-
-func lacksOnlyQueue(question string) bool { return strings.HasSuffix(question, queueSuffix) }
 
 func (s *saverWatch) key() string { return core.UnsavedPrefix + s.cl.node.name }
 
@@ -241,15 +219,15 @@ func (s *saverWatch) logLoss(k *kind, since time.Time) {
 	}
 }
 
-// moveAway calls move on the turn of each actor of a kind that this node owns.
-func (s *saverWatch) moveAway(k *kind, hosts []Host, move func(c *cell, h *handOff, target uint64)) {
+// moveAway calls giveUpUnsaved on the turn of each actor of a kind that this node owns.
+func (s *saverWatch) moveAway(k *kind, hosts []Host) {
 	session := s.cl.view.Load().session
 	k.registry.each(func(c *cell) {
 		if c.where.Load() != whereHere {
 			return
 		}
 		target := session[hosts[PlaceHash(c.ref(), hosts, -1)].Node]
-		if s.h.begin(c, target) && !c.pushSystem(func(c *cell) { move(c, s.h, target) }) {
+		if s.h.begin(c, target) && !c.pushSystem(func(c *cell) { c.giveUpUnsaved(s.h, target) }) {
 			s.h.done(c)
 		}
 	})
@@ -287,17 +265,15 @@ func (s *saverWatch) host() {
 	s.hasKey = err != nil && !errors.Is(err, metastore.ErrAbsent) // the response to an earlier attempt may have been lost
 }
 
-// answer tells the nodes that are unable to serve that this node is able. Without a queue, it tells only
-// those that lack their database.
-func (s *saverWatch) answer(hasQueue bool) {
+// answer tells the nodes that are unable to serve that this node is able.
+func (s *saverWatch) answer() {
 	const prefix = core.UnsavedPrefix
 	for _, kv := range s.cl.meta.List(prefix) {
 		node := kv.Key[len(prefix):]
 		key := "saves/" + s.cl.node.name + "/" + node
 		old, exists := s.cl.meta.Get(key)
 		answered := exists && string(old.Value) == string(kv.Value)
-		canHelp := hasQueue || !lacksOnlyQueue(string(kv.Value))
-		if node == s.cl.node.name || answered || !canHelp {
+		if node == s.cl.node.name || answered {
 			continue
 		}
 		ctx, cancel := context.WithTimeout(s.cl.ctx, askSaveTimeout)

@@ -118,7 +118,7 @@ type Arrival struct {
 	Args   []byte `troupe:"4"`
 	// JSON reports that Args is a JSON object with one member per parameter name.
 	JSON bool `troupe:"5"`
-	// Skip marks a reminder of an actor that was deleted since. Only the offset advances.
+	// Skip is set by the Postbox, for a reminder of an actor that was deleted since. Only the offset advances.
 	Skip bool `troupe:"6"`
 	// Self reports that the receiver sent the message to itself, as a reminder.
 	Self bool `troupe:"7"`
@@ -377,19 +377,15 @@ func isTakingLetters(t *runner) bool {
 
 // refuseDurable is the result of a delivery to an actor without an outbox. It counts as a failed
 // handler, so that the message is retried and then becomes a dead letter with this reason.
-func (c *cell) refuseDurable(letters []Arrival) (taken Taken) {
-	for i := range letters {
-		if !letters[i].Skip {
-			taken.Failed = fmt.Sprintf("%v: %v", ErrNoOutbox, c.ref())
-			if k := c.kind; !k.noOutboxLogged.Swap(true) {
-				k.node.log.Error("troupe: receiver of a durable message has no outbox", "actor", c.ref(), "method", letters[i].Method,
-					"remedy", "add a field of type orm.Outbox to a document that the actor loads in OnActivate")
-			}
-			break
-		}
-		taken.Done = letters[i].At
+func (c *cell) refuseDurable(letters []Arrival) Taken {
+	if len(letters) == 0 {
+		return Taken{}
 	}
-	return taken
+	if k := c.kind; !k.noOutboxLogged.Swap(true) {
+		k.node.log.Error("troupe: receiver of a durable message has no outbox", "actor", c.ref(), "method", letters[0].Method,
+			"remedy", "add a field of type orm.Outbox to a document that the actor loads in OnActivate")
+	}
+	return Taken{Failed: fmt.Sprintf("%v: %v", ErrNoOutbox, c.ref())}
 }
 
 // errHopeless marks a permanent failure of a durable message.

@@ -654,7 +654,7 @@ func (m *tapped) invokeDurable(ctx context.Context, self any, e *envelope, room 
 		for i := range letters {
 			a := &letters[i]
 			failed := taken.Done.Less(a.At)
-			if !a.Skip && m.tap.wants(now) {
+			if m.tap.wants(now) {
 				note := Message{At: now, From: a.From, Via: "durable", Method: a.Method, Args: argumentsOfArrival(k, a), Took: time.Since(now) / time.Duration(len(letters))}
 				if failed {
 					note.Error = clipError(taken.Failed)

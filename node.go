@@ -140,7 +140,6 @@ func New(cfg Config) (*Node, error) {
 	n.actorTopics.node = n
 	Provide(n, &n.serving)
 	Provide(n, &n.repeats) // for the packages that have no part of their own on the node
-	Provide[serving.Registers[Member]](n, Member.registers)
 	if cfg.Cluster == nil {
 		Provide(n, identity.NewProcess())
 		return n, nil

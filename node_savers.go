@@ -46,7 +46,7 @@ const (
 
 // probeDatabase checks a database until the node stops.
 func (n *Node) probeDatabase(db identity.Database) {
-	check := n.serving.Add(serving.Database)
+	check := n.serving.Add()
 	logged := false
 	interval := databaseProbeEvery
 	if n.cluster == nil {
@@ -109,11 +109,10 @@ func (n *Node) servingStatus() serving.Status {
 	if n.cluster != nil && n.cluster.cfg.UnsavedLimit > 0 {
 		tolerance = min(tolerance, n.cluster.cfg.UnsavedLimit)
 	}
-	hasCause := status.Unable != "" && status.Need == serving.Database
 	switch {
 	case time.Since(since) < tolerance:
-	case !hasCause:
-		status.Unable, status.Need = serving.Database.Describe("saves are failing"), serving.Database
+	case status.Unable == "":
+		status.Unable = serving.Describe("saves are failing")
 		status.Since, status.LastFailed = since, time.Now()
 	case since.Before(status.Since):
 		status.Since = since

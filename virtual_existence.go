@@ -213,7 +213,7 @@ func (k *kind) firstCreating(letters []Arrival) int {
 		switch l := &letters[i]; {
 		case k.needsStored(l.Method):
 			followsExisting = true
-		case followsExisting && !l.Skip && !l.Self:
+		case followsExisting && !l.Self:
 			return i
 		}
 	}

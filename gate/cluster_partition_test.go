@@ -94,7 +94,7 @@ func TestGateOfAnUnableNodeGetsNoLogins(t *testing.T) {
 		}
 		fail := func(node int) {
 			monitor, _ := troupe.Service[*serving.Monitor](w.c.Node(node))
-			monitor.Add(serving.Database).End(io.EOF)
+			monitor.Add().End(io.EOF)
 		}
 		fail(1)
 		requireOpen("n0", "n2")

@@ -113,7 +113,6 @@ func TestVisitLeavesADeletedActorDeleted(t *testing.T) {
 					require.Equal(t, txn.Missing, w.visitHero(id))
 				}
 				w.deliver(7)
-				w.deliver(8, troupe.Arrival{Skip: true}) // the cleanup soon after a restart of the queue
 				time.Sleep(20 * time.Second)
 				requireNoHero(t, w)
 			})

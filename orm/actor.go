@@ -238,7 +238,7 @@ func (u *unit) beginVisit(ctx context.Context, w *wakeup.Visit, first *binding) 
 	}
 	others := slices.DeleteFunc(u.db.registered(w.Documents), func(t *Type) bool { return own && t == first.typ })
 	if w.Cause == wakeup.Queue && !first.typ.hasOutbox() && !slices.ContainsFunc(others, (*Type).hasOutbox) {
-		return v, nil // there is nothing to clean up: package mq starts its readers this way
+		return v, nil // there is nothing to clean up
 	}
 	var tombstone *Outbox
 	if own && first.tombstone {
@@ -285,7 +285,7 @@ func createsActor(w *wakeup.Visit, tombstone *Outbox) bool {
 		if tombstone == nil {
 			return new(Outbox).isNew(&l)
 		}
-		return tombstone.isNew(&l) && !l.Skip && !l.Self
+		return tombstone.isNew(&l) && !l.Self
 	})
 }
 

@@ -250,7 +250,7 @@ func TestLettersWaitForTheQueue(t *testing.T) {
 	})
 }
 
-// TestLostAnswers: the queue has the letter, its sender does not hear of it and dies (M2).
+// TestLostAnswers: the queue has the letter, its sender does not hear of it and dies (Q2).
 func TestLostAnswers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newBank(t)
@@ -357,7 +357,7 @@ func TestNewStateKeepsTheOutbox(t *testing.T) {
 			t.Errorf("received: %+v", got)
 		}
 		if box, _, err := b.db.StoredOutbox(t.Context(), troupe.ID("teller", 3)); err != nil || box.Sent != 1 {
-			t.Errorf("the queue could not tell the deleted sender from a rolled-back one: %+v, %v", box, err)
+			t.Errorf("the row of the deleted sender has not stayed: %+v, %v", box, err)
 		}
 		time.Sleep(time.Minute)
 		if doc := b.store.Documents("teller")["teller/3"]; doc != "" {

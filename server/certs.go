@@ -35,13 +35,12 @@ const (
 
 // certsJob is a run of one of the commands "certs".
 type certsJob struct {
-	cluster      string
-	caDir, dir   string
-	days         int
-	roles, hosts []string
-	program      bool
-	names        []string
-	out          io.Writer
+	cluster    string
+	caDir, dir string
+	days       int
+	roles      []string
+	names      []string
+	out        io.Writer
 }
 
 func (c *Config) certsCommand(run func(*certsJob) error) func(*flag.FlagSet) commands.Func {
@@ -50,19 +49,14 @@ func (c *Config) certsCommand(run func(*certsJob) error) func(*flag.FlagSet) com
 		fs.StringVar(&j.caDir, "ca", "ca", "`directory` of the CA, with its secret key (default: ca)")
 		dir := fs.String("certs", "", "`directory` of the certificates (default: certs)")
 		roles := fs.String("roles", "", "`roles` of the nodes, separated by commas; a voter needs the role voter")
-		hosts := fs.String("hosts", "", "host `names` and IP addresses at which external programs reach the node")
-		fs.IntVar(&j.days, "days", 0, "validity in `days` (default: 3650 for the CA, 365 for others)")
-		fs.BoolVar(&j.program, "program", false, "issue certificates for external programs, which cannot join the cluster")
+		fs.IntVar(&j.days, "days", 0, "validity in `days` (default: 3650 for the CA, 365 for nodes)")
 		return func(_ context.Context, env commands.Env, names []string) error {
 			j.cluster, j.dir, j.names, j.out = cmp.Or(c.Name, "game"), cmp.Or(*dir, c.Certs, "certs"), names, env.Out
-			if j.roles, j.hosts = splitList(*roles), splitList(*hosts); len(j.roles) == 0 && !j.program {
+			if j.roles = splitList(*roles); len(j.roles) == 0 {
 				j.roles = c.Cluster.Roles
 			}
-			switch {
-			case j.days < 0 || j.days > maxDays:
+			if j.days < 0 || j.days > maxDays {
 				return badConfig("-days must be between 1 and %d", maxDays)
-			case j.program && len(j.roles)+len(j.hosts) > 0:
-				return badConfig("-program does not take -roles or -hosts")
 			}
 			return run(j)
 		}
@@ -91,44 +85,32 @@ func createCA(j *certsJob) error {
 	return err
 }
 
-// certRequest describes one certificate.
-type certRequest struct {
-	name         string
-	roles, hosts []string
-	program      bool
-}
-
 func issueCerts(j *certsJob) error {
-	return j.issue(func(name string) (certRequest, error) {
-		return certRequest{name, j.roles, j.hosts, j.program}, checkAbsent(j.dir, name, `use "certs renew", or delete the files to change the roles`)
+	return j.issue(func(name string) ([]string, error) {
+		return j.roles, checkAbsent(j.dir, name, `use "certs renew", or delete the files to change the roles`)
 	})
 }
 
 func renewCerts(j *certsJob) error {
-	return j.issue(func(name string) (certRequest, error) {
+	return j.issue(func(name string) ([]string, error) {
 		text, err := userfile.ReadText(filepath.Join(j.dir, name+".pem"), maxPEMFile)
 		if err != nil {
-			return certRequest{}, fmt.Errorf(`%w; check -certs, or use "certs issue"`, err)
+			return nil, fmt.Errorf(`%w; check -certs, or use "certs issue"`, err)
 		}
 		old, err := parseCert(text)
 		if err != nil {
-			return certRequest{}, fmt.Errorf("%s.pem: %w", name, err)
+			return nil, fmt.Errorf("%s.pem: %w", name, err)
 		}
-		r := certRequest{name: name, hosts: old.DNSNames, program: len(old.URIs) == 0}
-		for _, ip := range old.IPAddresses {
-			r.hosts = append(r.hosts, ip.String())
+		id, err := transport.IdentityOf(old)
+		if err != nil {
+			return nil, fmt.Errorf("%s.pem is not the certificate of a node: %w", name, err)
 		}
-		if !r.program {
-			var id transport.Peer
-			id, err = transport.IdentityOf(old)
-			r.roles = id.Roles
-		}
-		return r, err
+		return id.Roles, nil
 	})
 }
 
 // issue signs all certificates before it writes any, so that a wrong name changes nothing.
-func (j *certsJob) issue(describe func(name string) (certRequest, error)) error {
+func (j *certsJob) issue(rolesOf func(name string) ([]string, error)) error {
 	ca, root, err := j.loadCA()
 	if err != nil {
 		return err
@@ -138,11 +120,9 @@ func (j *certsJob) issue(describe func(name string) (certRequest, error)) error 
 		if (transport.Peer{NodeID: name, ClusterID: "c", Incarnation: 1}).Validate() != nil || strings.EqualFold(name, "ca") {
 			return badConfig(`%.130q cannot name a certificate: want letters, digits, '.', '_' or '-', and not "ca"`, name)
 		}
-		r, err := describe(name)
-		if err == nil && r.program {
-			pairs[i][0], pairs[i][1], err = ca.IssueProgram(name, j.valid(nodeDays))
-		} else if err == nil {
-			pairs[i][0], pairs[i][1], err = ca.IssueAt(name, r.roles, r.hosts, j.valid(nodeDays))
+		roles, err := rolesOf(name)
+		if err == nil {
+			pairs[i][0], pairs[i][1], err = ca.Issue(name, roles, j.valid(nodeDays))
 		}
 		if err != nil {
 			return err

@@ -120,26 +120,23 @@ func TestCertsCommands(t *testing.T) {
 	require.Equal(t, key, read("ca/ca.key"))
 	require.NoDirExists(t, filepath.Join(dir, "certs"))
 
-	requireTyped(t, dir, "certs issue n1 -roles voter,game -hosts localhost,127.0.0.1 -days 1", 0, "roles: voter,game")
-	requireTyped(t, dir, "certs issue shop -program", 0, "shop.pem")
+	requireTyped(t, dir, "certs issue n1 -roles voter,game -days 1", 0, "roles: voter,game")
 	requireTyped(t, dir, "certs issue n1", 1, "certs renew")
 	requireTyped(t, dir, "certs ca -ca other", 0, "ca.key")
 	requireTyped(t, dir, "certs renew n1 -ca other", 1, "from another CA")
-	requireTyped(t, dir, "certs renew n1 shop", 0, "roles: voter,game")
+	requireTyped(t, dir, "certs renew n1", 0, "roles: voter,game")
 	require.NoFileExists(t, filepath.Join(dir, "certs", "ca.key"))
 
 	roots := x509.NewCertPool()
 	require.True(t, roots.AppendCertsFromPEM(read("certs/ca.pem")))
-	for name, isNode := range map[string]bool{"n1": true, "shop": false} {
-		block, _ := pem.Decode(read("certs/" + name + ".pem"))
-		cert, err := x509.ParseCertificate(block.Bytes)
-		require.NoError(t, err)
-		_, err = cert.Verify(x509.VerifyOptions{Roots: roots, CurrentTime: cert.NotBefore.AddDate(0, 11, 0), KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}})
-		require.NoError(t, err)
-		_, err = transport.IdentityOf(cert)
-		require.Equal(t, isNode, err == nil)
-		require.Equal(t, isNode, cert.VerifyHostname("localhost") == nil && cert.VerifyHostname("127.0.0.1") == nil)
-	}
+	block, _ := pem.Decode(read("certs/n1.pem"))
+	cert, err := x509.ParseCertificate(block.Bytes)
+	require.NoError(t, err)
+	_, err = cert.Verify(x509.VerifyOptions{Roots: roots, CurrentTime: cert.NotBefore.AddDate(0, 11, 0), KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}})
+	require.NoError(t, err)
+	id, err := transport.IdentityOf(cert)
+	require.NoError(t, err)
+	require.Equal(t, "n1", id.NodeID)
 }
 
 func TestBackupCommand(t *testing.T) {

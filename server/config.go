@@ -111,16 +111,15 @@ type Config struct {
 	// It replaces Admin.Allow; see admin.Token.
 	AdminTokens string
 
-	// DataDir (-data) is the directory for this node's files: the Raft log, the queue and the
-	// embedded store. Defaults to "data", and to "data/NODE" in a cluster.
+	// DataDir (-data) is the directory for this node's files: the Raft log and the embedded store.
+	// Defaults to "data", and to "data/NODE" in a cluster.
 	DataDir string
 	// Database (-db) is the file of the embedded store, or a URL whose scheme belongs to a part,
 	// such as "postgres://game@db/game". Defaults to NAME.db in DataDir. A cluster needs a URL.
 	// In a container, a file must be on a volume, unless Database is its absolute path.
 	Database string
 	// StartEmpty (-start-empty) allows a start on an empty Database although the embedded store in DataDir has
-	// the game's data. The command copy-database moves that data instead. It also allows that start
-	// although the queue may have pending messages.
+	// the game's data. The command copy-database moves that data instead.
 	StartEmpty bool
 
 	// Peers (-peers) are the initial voters of a cluster. Give every node the same list, and never

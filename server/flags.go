@@ -100,7 +100,7 @@ func (c *Config) defineFlags(fs *flag.FlagSet) {
 
 func (c *Config) defineLaterFlags(fs *flag.FlagSet) {
 	fs.BoolVar(&c.Dev, "dev", c.Dev, "development mode, as under troupe dev: log mail instead of sending it, and give local users all admin permissions")
-	fs.BoolVar(&c.StartEmpty, "start-empty", c.StartEmpty, "start on an empty -db although -data has the game's embedded store or pending messages")
+	fs.BoolVar(&c.StartEmpty, "start-empty", c.StartEmpty, "start on an empty -db although -data has the game's embedded store")
 	fs.Func("memory-limit", "memory that this process may use: a `size` such as 512MiB, or off (default: that of the container or machine)", func(v string) (err error) {
 		c.MemoryLimit, err = parseMemoryLimit(v)
 		return err

@@ -60,7 +60,7 @@ func (s *Server) newProcess() *identity.Process {
 		p.Dir = c.DataDir
 	}
 	p.Errors = errorlog.Of(c.Node.Logger).Export
-	s.push("lock file", p.ReleaseNow) // if the node is never created
+	s.push("lock file", p.Release) // if the node is never created
 	return p
 }
 
@@ -86,10 +86,10 @@ func (s *Server) prepareHandover() {
 		}
 	}
 	h.process.OnAsked, h.process.OnReplaced, h.process.OnWait = ask, ask, h.beginWaiting
-	// The successor begins when the cleanups of Setup have run too, such as that of the queue.
-	h.process.Hold()
+	// The successor begins when the cleanups of Setup have run too.
+	h.process.OutlastsNode = true
 	s.push("lease", func(ctx context.Context) error {
-		err := h.process.ReleaseNow(ctx) // also if a cleanup hangs, and so keeps its own hold
+		err := h.process.Release(ctx)
 		if err != nil {
 			s.cfg.Node.Logger.Warn("troupe: failed to release the database, a successor waits 3 s longer", "err", err)
 		}
@@ -115,7 +115,7 @@ func (h *handover) inherit() {
 		errorlog.Of(log).Import(before.Errors)
 	default:
 		log.Warn("server: the previous server has crashed, and this one does not have its -data",
-			"lost", "unsaved changes of its last second, its unacknowledged errors, and the queue's history; see docs/reference/standalone.md")
+			"lost", "unsaved changes of its last second, and its unacknowledged errors; see docs/reference/standalone.md")
 	}
 }
 

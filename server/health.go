@@ -15,7 +15,7 @@ import (
 	"github.com/troupe-go/troupe/internal/identity"
 )
 
-// isAlive is false if the node has stopped serving for good. It is true without a quorum, a database or a queue,
+// isAlive is false if the node has stopped serving for good. It is true without a quorum or a database,
 // because a restart would not help the node. It is also true after a handover, because the platform is about to
 // stop that process, which otherwise serves again when its successor ends.
 func (s *Server) isAlive(h troupe.Health) bool {

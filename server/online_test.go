@@ -4,7 +4,7 @@ package server_test
 
 import (
 	"context"
-	"errors"
+	"encoding/json"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
@@ -13,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/internal/commands"
@@ -126,18 +127,16 @@ func TestCheckRestart(t *testing.T) {
 	})
 }
 
-// slowQueue fails as many checks as its channel has errors.
-type slowQueue chan error
-
-func (slowQueue) CheckNode(context.Context) error      { return nil }
-func (q slowQueue) CheckCluster(context.Context) error { return <-q }
-
-func TestCheckRestartWaitsForTheQueue(t *testing.T) {
-	s, queue := start(t, game(t.TempDir())), make(slowQueue, 2)
-	queue <- errors.New("behind")
-	queue <- errors.New("behind")
-	close(queue)
-	s.Share(queue)
-	require.Equal(t, "failed: do not stop another node: behind", online(t.Context(), s.AdminURL()+"/admin", "check-restart -wait 0"))
-	require.Regexp(t, "^Waiting: behind\nAll nodes are ready", online(t.Context(), s.AdminURL()+"/admin", "check-restart"))
+func TestCheckRestartWaits(t *testing.T) {
+	replies := make(chan commands.RestartCheck, 3)
+	replies <- commands.RestartCheck{Text: "behind"}
+	replies <- commands.RestartCheck{Text: "behind"}
+	replies <- commands.RestartCheck{Ready: true, Text: "All nodes are ready."}
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		assert.NoError(t, json.NewEncoder(w).Encode(<-replies))
+	}))
+	defer node.Close()
+	require.Equal(t, "failed: do not stop another node: behind", online(t.Context(), node.URL, "check-restart -wait 0"))
+	require.Regexp(t, "^Waiting: behind\nAll nodes are ready", online(t.Context(), node.URL, "check-restart"))
 }

@@ -26,12 +26,6 @@ type routePlanner interface {
 	PlannedRoutes() []string
 }
 
-// A successorChecker is shared by a part that works in the background, and so has no error that ends a start.
-type successorChecker interface {
-	// CheckSuccessor returns why the part would not work after a handover. It does not block.
-	CheckSuccessor() error
-}
-
 func (s *Server) allShared() []any {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -86,29 +80,6 @@ func (s *Server) checkSocket() error {
 		return err
 	}
 	return l.Close()
-}
-
-// canSucceed reports whether the parts of a waiting successor would work, and logs a new reason against that.
-// Such a process still takes the database if its predecessor ends, because a game with a faulty part is better than none.
-func (s *Server) canSucceed() bool {
-	var problems []error
-	for _, v := range s.allShared() {
-		if checker, ok := v.(successorChecker); ok {
-			problems = append(problems, checker.CheckSuccessor())
-		}
-	}
-	err := errors.Join(problems...)
-	if err == nil {
-		return true
-	}
-	s.mu.Lock()
-	isNew := s.loggedProblem != err.Error()
-	s.loggedProblem = err.Error()
-	s.mu.Unlock()
-	if isNew {
-		s.node.Logger().Warn("server: the successor is not ready, because a part would not work", "err", err)
-	}
-	return false
 }
 
 // startNode is Node.Start. Quit ends the wait of a successor, which would otherwise take the database only to exit.

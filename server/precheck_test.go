@@ -9,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -75,37 +74,6 @@ func TestSuccessorEndsWhenAGoroutineOfSetupFails(t *testing.T) {
 		t.Fatal("the successor still waits for the database")
 	}
 	require.Equal(t, "200 1", old.play())
-}
-
-// switchedCheck fails while it is true.
-type switchedCheck struct{ atomic.Bool }
-
-func (c *switchedCheck) CheckSuccessor() error {
-	if c.Load() {
-		return errors.New("no connection")
-	}
-	return nil
-}
-
-func TestSuccessorWithAFaultyPartIsNotReady(t *testing.T) {
-	t.Parallel()
-	db, fails := storetest.New(), new(switchedCheck)
-	old := deploy(t, hostedGame(t, db))
-	cfg := hostedGame(t, db)
-	cfg.Parts = append(cfg.Parts, server.Part{Name: "broker", Setup: func(_ context.Context, s *server.Server) error {
-		s.Share(fails)
-		return nil
-	}})
-	next := deploy(t, cfg)
-	fails.Store(true)
-	for _, path := range []string{"/ready", "/", "/healthz"} {
-		require.Equal(t, "503 unavailable", next.request(http.MethodGet, "", path))
-	}
-	require.Equal(t, "200 ok", next.request(http.MethodGet, "", "/health"))
-
-	require.NoError(t, old.terminate())
-	next.awaitReady(http.StatusOK)
-	require.Equal(t, "200 1", next.play(), "it is better than no server")
 }
 
 func TestFailedStartOfASuccessorNamesSetup(t *testing.T) {

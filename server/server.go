@@ -66,8 +66,6 @@ type Server struct {
 	addresses []Address
 	quitErr   error
 	patterns  []string // of Handle
-	// loggedProblem is the last warning of canSucceed.
-	loggedProblem string
 
 	purges bool // set by preparePurge
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/troupe-go/troupe/server"
 )
 
-// autocommitStore claims AtomicGroups, but commits each write by itself, as a proxy that ignores transactions does.
+// autocommitStore commits each write of a group by itself, as a proxy that ignores transactions does.
 type autocommitStore struct{ *storetest.Shared }
 
 func (s autocommitStore) Save(ctx context.Context, groups []orm.Group) (outcomes []orm.Outcome, err error) {

@@ -72,7 +72,7 @@ func (h *handover) isSuccessor() bool {
 	if overdue {
 		h.becomeReplica()
 	}
-	return !h.isReplica.Load() && h.server.canSucceed()
+	return !h.isReplica.Load()
 }
 
 func (h *handover) becomeReplica() {

@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -209,28 +210,41 @@ func paymentsSurvive(t *testing.T, seed uint64) {
 // Register may not run at the same time as a send. The race detector reports a violation.
 func TestQueueWaitsForStart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		log := slog.New(slog.DiscardHandler)
-		db, err := orm.Open(t.Context(), ormtest.NewMemory(), orm.Config{Types: []*orm.Type{orm.Document[accountData]("account")}, Logger: log})
+		log, store, queue := slog.New(slog.DiscardHandler), ormtest.NewMemory(), troupetest.NewQueue(t)
+		start := func() (*troupe.Node, *orm.DB) {
+			db, err := orm.Open(t.Context(), store, orm.Config{Types: []*orm.Type{orm.Document[accountData]("account")}, Logger: log})
+			require.NoError(t, err)
+			t.Cleanup(func() { require.NoError(t, db.Close(context.Background())) })
+			n, err := troupe.New(troupe.Config{Logger: log})
+			require.NoError(t, err)
+			troupe.Provide(n, db)
+			queue.Join(n)
+			time.Sleep(5 * time.Second)
+			require.NoError(t, n.Register(troupe.Virtual[account]("account")))
+			require.NoError(t, n.Start(t.Context()))
+			t.Cleanup(n.Abort)
+			return n, db
+		}
+		var isRestarted atomic.Bool
+		store.OnLoad = func(_ context.Context, key string) error {
+			if key == "account/2" && !isRestarted.Load() {
+				return errLost
+			}
+			return nil
+		}
+		first, _ := start()
+		_, err := troupe.Invoke(t.Context(), troupe.HandleOf(first, troupe.ID("account", 1)), accountPay, payment{Number: 1, To: 2, Gold: 5})
 		require.NoError(t, err)
-		defer func() { require.NoError(t, db.Close(context.Background())) }()
-		n, err := troupe.New(troupe.Config{Logger: log})
-		require.NoError(t, err)
-		troupe.Provide(n, db)
-		queue := troupetest.NewQueue(t)
-		queue.Join(n)
+		time.Sleep(time.Second)
+		require.NoError(t, first.Stop(t.Context()))
+		isRestarted.Store(true)
 
-		_, _, err = queue.Carry(t.Context(), troupe.ID("account", 1), troupe.Mark{},
-			[]troupe.Letter{{Number: 1, To: troupe.ID("account", 2), Method: "Receive"}})
-		require.NoError(t, err)
-		require.NoError(t, n.Register(troupe.Virtual[account]("account")))
-		synctest.Wait()
-		require.NoError(t, n.Start(t.Context()))
-		defer func() { require.NoError(t, n.Stop(context.Background())) }()
-
+		_, db := start()
+		var receiver accountData
 		time.Sleep(time.Minute)
-		page, err := orm.Find[accountData](t.Context(), db)
+		found, err := db.Read(t.Context(), troupe.ID("account", 2), &receiver)
 		require.NoError(t, err)
-		require.Len(t, page.Items, 1)
-		require.Contains(t, page.Items[0].Data.Seen, int64(0), "the receiver has processed the message")
+		require.True(t, found)
+		require.EqualValues(t, 5, receiver.Gold, "the receiver has processed the message")
 	})
 }

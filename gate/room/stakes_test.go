@@ -163,8 +163,7 @@ func TestRoomThatIsNotOpenHasNoDurableMessages(t *testing.T) {
 		ann := w.seat("casino", "deleted", 1)[0]
 		require.ErrorIs(t, w.open("casino", "refused", "first", 2), cards.ErrRefused)
 		time.Sleep(3 * time.Second)
-		deadLetter := troupe.Arrival{At: troupe.Mark{Era: 1, Seq: 1}, Skip: true}
-		_, err := troupe.DeliverLetters(t.Context(), w.Node(0), troupe.Name("casino", "deleted"), []troupe.Arrival{deadLetter})
+		_, err := troupe.DeliverLetters(t.Context(), w.Node(0), troupe.Name("casino", "deleted"), nil) // as the queue's sweep does
 		require.NoError(t, err)
 		time.Sleep(3 * time.Second)
 		assert.Zero(t, ann.seesCasino().Count)

@@ -97,7 +97,7 @@ func newJob(t *testing.T, source, target *testStore) *Job {
 	return &Job{
 		Source: source.open(t, "old"), Target: target.open(t, "new"),
 		Abandoned: func(target string) { t.Errorf("the copy to %s was abandoned", target) },
-		Progress:  func(Progress) {}, Finish: func(context.Context, identity.Record) error { return nil },
+		Progress:  func(Progress) {},
 	}
 }
 

@@ -30,6 +30,8 @@ type Process struct {
 	Dir string
 	// HasPlayers reports that the server calls NotePlayer and Ask.
 	HasPlayers bool
+	// OutlastsNode reports that the server calls Release after Node.Stop, which otherwise calls it.
+	OutlastsNode bool
 	// OnWait is called once, when the process begins to wait as a successor.
 	OnWait func()
 	// OnAsked is called, perhaps repeatedly, when a successor asks for the database. OnReplaced is called
@@ -58,7 +60,6 @@ type Process struct {
 	// refusing is when the process first refused a player since the holder last had one, or zero.
 	refusing    time.Time
 	predecessor Predecessor
-	holds       int
 	stop        context.CancelFunc // ends the heartbeats; nil without them
 }
 
@@ -69,9 +70,9 @@ type Predecessor struct {
 	SameDisk bool
 }
 
-// NewProcess returns a process without a lease. Its node has one Hold.
+// NewProcess returns a process without a lease.
 func NewProcess() *Process {
-	p := &Process{id: randomID(), holds: 1}
+	p := &Process{id: randomID()}
 	p.ceiling.Store(math.MaxInt64)
 	return p
 }
@@ -272,38 +273,12 @@ func write(ctx context.Context, db Database, was Record, next *Lease) error {
 // each heartbeat puts it into the database's log twice.
 func shortID() string { return randomID()[:8] }
 
-// Hold delays the release of the lease until the result is called, for a component that stops after the node.
-func (p *Process) Hold() (release func(context.Context) error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.holds++
-	var released atomic.Bool
-	return func(ctx context.Context) error {
-		if released.Swap(true) {
-			return nil
-		}
-		return p.Release(ctx)
-	}
-}
-
-// Release ends the node's hold. The last hold releases the leases, which blocks on the database, also
-// if ctx has ended. After an error, the successor waits as it does after a crash.
-func (p *Process) Release(ctx context.Context) error {
-	p.mu.Lock()
-	p.holds--
-	last := p.holds == 0
-	p.mu.Unlock()
-	if !last {
-		return nil
-	}
-	return p.ReleaseNow(ctx)
-}
-
-// releaseTimeout limits ReleaseNow. A successor waits for only a little longer if it fails.
+// releaseTimeout limits Release. A successor waits for only a little longer if it fails.
 const releaseTimeout = 2 * time.Second
 
-// ReleaseNow is Release, regardless of other holds. Further calls do nothing.
-func (p *Process) ReleaseNow(ctx context.Context) (err error) {
+// Release releases the leases. It blocks on the database, also if ctx has ended. After an error, the
+// successor waits as it does after a crash. Further calls do nothing.
+func (p *Process) Release(ctx context.Context) (err error) {
 	p.mu.Lock()
 	stop, databases := p.stop, p.databases
 	p.databases = nil

@@ -24,9 +24,6 @@ const (
 	AdminPort  = 2
 	// SparePort is for a listener that the test configures.
 	SparePort = 3
-	// QueueRoutePort and QueueClientPort are the defaults of package mq.
-	QueueRoutePort  = 100
-	QueueClientPort = 200
 )
 
 // readyLimit bounds the start of a node. Only a failing test waits that long.
@@ -63,7 +60,7 @@ func NewCluster(t testing.TB, g *Group, names ...string) *Cluster {
 		c.Voters = names[:min(len(names), 3)]
 	}
 	for _, name := range names {
-		first := reserve(t, []int{NodePort, PlayerPort, AdminPort, SparePort, QueueRoutePort, QueueClientPort})
+		first := reserve(t, []int{NodePort, PlayerPort, AdminPort, SparePort})
 		c.Addrs[name] = netip.MustParseAddrPort(Addr(first))
 	}
 	t.Cleanup(g.Close) // before the ports are released

@@ -27,9 +27,9 @@ func TestPortInUseIsNotReserved(t *testing.T) {
 	require.Error(t, err)
 }
 
-func TestClusterReservesThePortsOfTheQueue(t *testing.T) {
+func TestClusterReservesThePortsOfANode(t *testing.T) {
 	first := int(NewCluster(t, ForTest(t), "n1").Addrs["n1"].Port())
-	for _, offset := range []int{NodePort, QueueRoutePort, QueueClientPort} {
+	for _, offset := range []int{NodePort, PlayerPort, AdminPort, SparePort} {
 		_, err := lockPorts(first, []int{offset})
 		require.Error(t, err, "a second reservation of the offset %d", offset)
 	}

@@ -4,7 +4,6 @@ package serving_test
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
@@ -63,7 +62,6 @@ type world struct {
 	*troupetest.Cluster
 	t      *testing.T
 	stores [nodes]*storetest.Shared
-	queues [nodes]*serving.Check
 }
 
 func inWorld(t *testing.T, f func(t *testing.T, w *world)) {
@@ -82,8 +80,6 @@ func inWorld(t *testing.T, f func(t *testing.T, w *world)) {
 				require.NoError(t, err)
 				t.Cleanup(func() { require.NotErrorIs(t, db.Close(context.Background()), orm.ErrClosed) })
 				troupe.Provide(n, db)
-				monitor, _ := troupe.Service[*serving.Monitor](n)
-				w.queues[i] = monitor.Add(serving.Queue)
 			},
 		})
 		f(t, w)
@@ -285,59 +281,21 @@ func TestShortFaultChangesNothing(t *testing.T) {
 	})
 }
 
-var errNoQueue = errors.New("no route to the queue")
-
-func TestNodeWithoutQueueHandsItsActorsOver(t *testing.T) {
-	inWorld(t, func(t *testing.T, w *world) {
-		w.earn(1)
-		w.queues[sick].End(errNoQueue)
-		time.Sleep(serving.QueuePatience - time.Second)
-		w.requireReady(true, true, true)
-		w.earn(2)
-		time.Sleep(7 * time.Second)
-		w.requireReady(true, true, false)
-		require.Contains(t, w.Node(sick).Health().Unable, errNoQueue.Error())
-		require.Zero(t, w.countOnSick("player"))
-		w.earn(3)
-	})
-}
-
-func TestActorsStayWhileNoNodeHasAQueue(t *testing.T) {
-	inWorld(t, func(t *testing.T, w *world) {
-		before := w.countOnSick("player")
-		for i := range nodes {
-			w.queues[nodes-1-i].End(errNoQueue)
-			time.Sleep(2 * time.Second)
-		}
-		time.Sleep(time.Minute)
-		w.requireReady(false, false, false)
-		require.Equal(t, before, w.countOnSick("player"))
-	})
-}
-
-func TestActorsLeaveANodeWithoutDatabaseWhileNoNodeHasAQueue(t *testing.T) {
-	inWorld(t, func(t *testing.T, w *world) {
-		require.Positive(t, w.countOnSick("player"))
-		for i := range nodes {
-			w.queues[i].End(errNoQueue)
-		}
-		time.Sleep(2 * serving.QueuePatience)
-		w.stores[sick].Down.Store(true)
-		time.Sleep(troupe.DefaultUnsavedLimit + noticed)
-		require.Zero(t, w.countOnSick("player"))
-		w.earn(1)
-		w.stores[sick].Down.Store(false)
-	})
-}
-
 func TestLastHostResumes(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
-		w.queues[0].End(errNoQueue)
-		w.queues[sick].End(errNoQueue)
-		time.Sleep(2 * serving.QueuePatience)
+		w.stores[0].Down.Store(true)
+		w.stores[sick].Down.Store(true)
+		time.Sleep(2 * noticed)
 		w.earn(1)
 		w.Stop(1)
 		time.Sleep(2 * time.Second)
-		require.NoError(t, w.Node(0).Call(t.Context(), troupe.ID("player", players), "Earn", nil))
+		w.requireReady(false)
+		for _, m := range w.Node(0).Members() {
+			require.Contains(t, m.Kinds, "player", m.Name)
+		}
+		w.stores[0].Down.Store(false)
+		w.stores[sick].Down.Store(false)
+		time.Sleep(noticed)
+		w.earn(2)
 	})
 }

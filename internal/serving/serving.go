@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: MIT
 
-// Package serving defines when a node is able to serve: it can read and write its databases, and it
-// reaches its queue if it has one.
+// Package serving defines when a node is able to serve: it can read and write its databases.
 //
-// The node repeats a check for each of these needs. It is unable to serve from the time at which a check
-// has failed for the need's patience, until that check succeeds. The result is Health.Unable. Readiness,
+// The node repeats a check for each database. It is unable to serve from the time at which a check
+// has failed for DatabasePatience, until that check succeeds. The result is Health.Unable. Readiness,
 // placement, the choice of a gateway, the command check-restart and the console follow from it.
 package serving
 
@@ -14,42 +13,15 @@ import (
 	"time"
 )
 
-// Need is a service without which a node cannot do its work.
-type Need int
-
-// The needs, in the order in which Status reports them.
-const (
-	Database Need = iota
-	Queue
-)
-
 const (
 	// DatabasePatience is longer than a node takes to replace a dead connection.
 	DatabasePatience = 5 * time.Second
-	// QueuePatience is longer than the queue's servers take to elect a leader.
-	QueuePatience = 15 * time.Second
 	// slowAfter is when a check that is still running counts as failing.
 	slowAfter = time.Second
 )
 
-func (n Need) patience() time.Duration {
-	if n == Database {
-		return DatabasePatience
-	}
-	return QueuePatience
-}
-
 // Describe returns the text of Health.Unable.
-func (n Need) Describe(cause string) string {
-	if n == Database {
-		return "the node cannot read and write its database: " + cause
-	}
-	return "the node cannot reach the queue: " + cause
-}
-
-// Registers reports whether the program of a troupe.Member has a virtual kind or a stub. Member.Kinds cannot tell,
-// because it omits the persistent kinds while the member is unable to serve. Each node provides it as a service.
-type Registers[Member any] func(m Member, kind string) bool
+func Describe(cause string) string { return "the node cannot read and write its database: " + cause }
 
 // Monitor has the checks of one node, which provides it as a service. Any goroutine may call the methods.
 type Monitor struct {
@@ -60,7 +32,6 @@ type Monitor struct {
 // Check has the state of one repeated check.
 type Check struct {
 	monitor *Monitor
-	need    Need
 	// since is the start of the first attempt after the last success, or zero.
 	since time.Time
 	cause error // of the last attempt that has ended
@@ -69,8 +40,8 @@ type Check struct {
 }
 
 // Add returns a check that has not failed yet.
-func (m *Monitor) Add(need Need) *Check {
-	c := &Check{monitor: m, need: need}
+func (m *Monitor) Add() *Check {
+	c := &Check{monitor: m}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.checks = append(m.checks, c)
@@ -101,13 +72,12 @@ func (c *Check) End(err error) time.Duration {
 
 // Status is the result of all checks.
 type Status struct {
-	// Unable is the reason why the node cannot serve, or "". Need, Since and LastFailed belong to that reason.
+	// Unable is the reason why the node cannot serve, or "". Since and LastFailed belong to that reason.
 	Unable string
-	Need   Need
 	Since  time.Time
 	// LastFailed is the start of the last attempt that has ended with an error, or zero.
 	LastFailed time.Time
-	// Failing reports that a check fails, even if it has not lasted for its patience.
+	// Failing reports that a check fails, even if it has not lasted for DatabasePatience.
 	Failing bool
 }
 
@@ -121,16 +91,14 @@ func (m *Monitor) Status() (s Status) {
 		}
 		lasted := time.Since(c.since)
 		s.Failing = s.Failing || c.cause != nil || lasted >= slowAfter
-		hasPriority := s.Unable == "" || c.need < s.Need
-		if lasted < c.need.patience() || !hasPriority {
+		if lasted < DatabasePatience || s.Unable != "" {
 			continue
 		}
 		cause := "no response"
 		if c.cause != nil {
 			cause = c.cause.Error()
 		}
-		s.Unable, s.Need = c.need.Describe(cause), c.need
-		s.Since, s.LastFailed = c.since, c.failed
+		s.Unable, s.Since, s.LastFailed = Describe(cause), c.since, c.failed
 	}
 	return s
 }

@@ -26,7 +26,7 @@ import (
 // maxDepth bounds the nesting of pointers, lists and objects around a wrapper, and ends cycles.
 const maxDepth = 1000
 
-// MaxFormsBytes bounds the forms of an event. NATS stores at most 64 KiB of headers.
+// MaxFormsBytes bounds the forms of an event. A bridge sends them as headers, of which NATS stores at most 64 KiB.
 const MaxFormsBytes = 48 << 10
 
 // MarshalSeparately returns the JSON of value without additional members, and the forms of its protobuf messages as

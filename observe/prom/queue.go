@@ -15,8 +15,7 @@ import (
 //	registry.MustRegister(metrics)
 //
 // Alert on troupe_queue_oldest_seconds and troupe_queue_dead. Sum them over all nodes, because only
-// the node that reads the queue reports values. All methods may be called from any goroutine. This
-// package does not import package mq, to avoid a dependency on NATS.
+// the nodes that own a partition report values. All methods may be called from any goroutine.
 type Queue struct {
 	sent, taken, givenUp           prometheus.Counter
 	sendSeconds, takeSeconds       prometheus.Histogram
@@ -47,10 +46,10 @@ func NewQueue(o Options) *Queue {
 		})
 	}
 	return &Queue{
-		sent:        counter("sent_total", "Durable messages and events from this node that the queue servers have stored."),
+		sent:        counter("sent_total", "Durable messages and events from this node that the queue has stored."),
 		taken:       counter("taken_total", "Durable messages processed by their actors."),
 		givenUp:     counter("given_up_total", "Durable messages that became dead letters."),
-		sendSeconds: histogram("send_seconds", "Time from sending a durable message until the queue servers have stored it."),
+		sendSeconds: histogram("send_seconds", "Time from sending a durable message until the queue has stored it."),
 		takeSeconds: histogram("take_seconds", "Time from storing a durable message until its actor has processed it."),
 		waiting:     gauge("waiting", "Durable messages that wait for their actors."),
 		oldest:      gauge("oldest_seconds", "Age of the oldest durable message that waits for its actor."),

@@ -38,7 +38,7 @@ troupe_queue_dead 4
 # HELP troupe_queue_oldest_seconds Age of the oldest durable message that waits for its actor.
 # TYPE troupe_queue_oldest_seconds gauge
 troupe_queue_oldest_seconds 90
-# HELP troupe_queue_sent_total Durable messages and events from this node that the queue servers have stored.
+# HELP troupe_queue_sent_total Durable messages and events from this node that the queue has stored.
 # TYPE troupe_queue_sent_total counter
 troupe_queue_sent_total 3
 `

@@ -13,7 +13,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/internal/dbcopy"
-	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/bolt"
 )
@@ -33,7 +32,7 @@ func BenchmarkCopy(b *testing.B) {
 	defer target.Close(ctx)
 
 	var peak uint64
-	job := dbcopy.Job{Source: source, Target: target, Finish: func(context.Context, identity.Record) error { return nil }}
+	job := dbcopy.Job{Source: source, Target: target}
 	job.Progress = func(dbcopy.Progress) {
 		var memory runtime.MemStats
 		runtime.ReadMemStats(&memory)

@@ -86,7 +86,7 @@ func testTransfer(t *testing.T, payee int64, budget cost) {
 	})
 }
 
-// TestDurableMessage covers the outbox, the delivery worker and the receiver, but not the broker of package mq.
+// TestDurableMessage covers the outbox, the queue and the receiver.
 func TestDurableMessage(t *testing.T) {
 	simulate(t, func(t *testing.T, w *world) {
 		sender, receiver := BankOf(w.Node(0), 0), BankOf(w.Node(1), 1)

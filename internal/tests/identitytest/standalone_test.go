@@ -147,7 +147,7 @@ func TestFailoverAfterACrash(t *testing.T) {
 
 func TestAbortReleasesTheDatabase(t *testing.T) {
 	withHolder(t, func(t *testing.T, holder *container, live *database) {
-		holder.process.Hold() // a queue that the test never stops
+		holder.process.OutlastsNode = true
 		holder.node.Abort()
 		require.Zero(t, launch(t, live).awaitStart())
 	})

@@ -15,20 +15,8 @@ import (
 	"github.com/troupe-go/troupe/transport"
 )
 
-// IssueProgram is Issue for an external program, such as one that sends durable messages to the
-// cluster's actors. Permissions are granted to name. Such a certificate cannot be used to join
-// the cluster.
-func (ca *CA) IssueProgram(name string, valid time.Duration) (certPEM, keyPEM []byte, err error) {
-	tmpl, err := template(name, valid)
-	if err != nil {
-		return nil, nil, err
-	}
-	tmpl.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}
-	return ca.sign(tmpl)
-}
-
-// IssueAt is Issue for a node that external programs connect to. hosts lists the DNS names and
-// IP addresses that those programs dial. Nodes do not need hosts to authenticate each other.
+// IssueAt is Issue for a certificate that also serves ordinary TLS clients. hosts lists the DNS names and
+// IP addresses that those clients dial. Nodes do not need hosts to authenticate each other.
 func (ca *CA) IssueAt(nodeID string, roles, hosts []string, valid time.Duration) (certPEM, keyPEM []byte, err error) {
 	id := transport.Peer{ClusterID: ca.clusterID, NodeID: nodeID, Roles: roles, Incarnation: 1}
 	if err := id.Validate(); err != nil {
