@@ -159,9 +159,8 @@ func TestMessagesStarveNoReminder(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				b := newBank(t)
-				b.node.Abort()
-				b.carrier = slowCarrier{b.queue}
-				b.start()
+				carrier, _ := troupe.Service[troupe.Carrier](b.node)
+				troupe.Provide[troupe.Carrier](b.node, slowCarrier{carrier})
 				notes := []string{strings.Repeat("a", size), "b", "c"}
 				for _, note := range notes {
 					b.must(1, tellerSend, tellerArgs{To: 2, Note: note, At: time.Now().Add(time.Second)})
@@ -181,11 +180,11 @@ func TestMessagesStarveNoReminder(t *testing.T) {
 // slowCarrier stores 60 messages a second.
 type slowCarrier struct{ troupe.Carrier }
 
-func (c slowCarrier) Carry(ctx context.Context, from troupe.Ref, last troupe.Mark, letters []troupe.Letter) (uint64, troupe.Mark, error) {
+func (c slowCarrier) Carry(ctx context.Context, from troupe.Ref, letters []troupe.Letter) (uint64, error) {
 	select {
 	case <-time.After(time.Second):
 	case <-ctx.Done():
-		return 0, last, ctx.Err()
+		return 0, ctx.Err()
 	}
-	return c.Carrier.Carry(ctx, from, last, letters[:min(len(letters), 60)])
+	return c.Carrier.Carry(ctx, from, letters[:min(len(letters), 60)])
 }

@@ -132,8 +132,6 @@ type bank struct {
 	db    *orm.DB
 	seen  *recorder
 	log   strings.Builder // of db
-	// carrier, if set, replaces queue for senders at the next start.
-	carrier troupe.Carrier
 }
 
 func newBank(t *testing.T) *bank {
@@ -158,9 +156,6 @@ func (b *bank) start() {
 	}
 	troupe.Provide(node, b.db)
 	b.queue.Join(node)
-	if b.carrier != nil {
-		troupe.Provide(node, b.carrier)
-	}
 	if err := errors.Join(node.Register(troupe.Virtual[teller]("teller", troupe.IdleAfter(time.Minute))), node.Start(b.t.Context())); err != nil {
 		b.t.Fatal(err)
 	}

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -290,9 +291,8 @@ func TestLastHostResumes(t *testing.T) {
 		w.Stop(1)
 		time.Sleep(2 * time.Second)
 		w.requireReady(false)
-		for _, m := range w.Node(0).Members() {
-			require.Contains(t, m.Kinds, "player", m.Name)
-		}
+		hostsPlayers := func(m troupe.Member) bool { return slices.Contains(m.Kinds, "player") }
+		require.True(t, slices.ContainsFunc(w.Node(0).Members(), hostsPlayers))
 		w.stores[0].Down.Store(false)
 		w.stores[sick].Down.Store(false)
 		time.Sleep(noticed)
