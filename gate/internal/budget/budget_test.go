@@ -28,7 +28,8 @@ var (
 	transfer        = cost{allocations: 77, requests: 1}
 	remoteTransfer  = cost{allocations: 110, requests: 1, frames: 4}
 	// These take virtual time, so periodic work makes their allocations vary by a few percent.
-	durableMessage = cost{allocations: 100, requests: 2, frames: 2}
+	// A durable message is three commits: those of its sender, of the queue and of its receiver.
+	durableMessage = cost{allocations: 190, requests: 3.2, frames: 2}
 	visit          = cost{allocations: 480, requests: 3.1, raftEntries: 1.2, frames: 1.4}
 	// A login asks the two other nodes for an older session. It needs 45 fewer allocations if the player's node is the Raft leader.
 	login = cost{allocations: 790, requests: 2, raftEntries: 1, frames: 7}
