@@ -56,7 +56,7 @@ RACE_LONG = $(filter-out ./cmd/troupe% ./orm/mongo% ./orm/sqlite%,$(call tested,
 GOLANGCI   := bin/golangci-lint-2.16.0
 ACTIONLINT := bin/actionlint-1.7.12
 # The npm packages that tests use. The examples import the first.
-NPM := clients/ts examples/mmo/web examples/room/web mq/testdata/shop web
+NPM := clients/ts examples/mmo/web examples/room/web mq/nats/testdata/shop web
 # This file marks a complete installation. An interrupted npm leaves the folder.
 INSTALLED := node_modules/.installed
 NPM_READY := bin/npm.installed

@@ -16,6 +16,7 @@ updates:
       - /gate
       - /hotfix
       - /mq
+      - /mq/nats
       - /observe/otel
       - /observe/otel/collectortest
       - /observe/prom
@@ -45,7 +46,7 @@ updates:
       - dependency-name: github.com/armon/go-metrics # later versions have another module path
 
   - package-ecosystem: npm
-    directories: [/clients/ts, /examples/mmo/web, /examples/room/web, /mq/testdata/shop, /tools/site, /web]
+    directories: [/clients/ts, /examples/mmo/web, /examples/room/web, /mq/nats/testdata/shop, /tools/site, /web]
     schedule:
       interval: monthly
     cooldown:

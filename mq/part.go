@@ -22,7 +22,7 @@ func Part(cfg Config) server.Part {
 	return server.Part{
 		Name: "queue",
 		Configure: func(_ context.Context, s *server.Server) error {
-			s.Share(queue.Reader(queue.EachPending))
+			s.Share(queue.Reader(eachPending))
 			return nil
 		},
 		Setup: func(ctx context.Context, s *server.Server) error { return setUp(ctx, s, cfg) },
@@ -30,7 +30,11 @@ func Part(cfg Config) server.Part {
 }
 
 func setUp(ctx context.Context, s *server.Server, cfg Config) error {
-	if err := queue.Prepare(ctx, private.Of(s.DB()).Store()); err != nil {
+	store := private.Of(s.DB()).Store()
+	if err := checkEarlierQueue(ctx, s, store); err != nil {
+		return fmt.Errorf("mq: %w", err)
+	}
+	if err := queue.Prepare(ctx, store); err != nil {
 		return fmt.Errorf("mq: %w", err)
 	}
 	if cfg.Metrics == nil {

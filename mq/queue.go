@@ -24,10 +24,14 @@ type Queue struct {
 
 // Join adds the queue to a node, so that its actors can send and receive durable messages. Call it on
 // each node before Start, and provide the node's *orm.DB. It does not block.
+//
+// If the database needs the command import-queue, the queue logs an error and stays unavailable.
 func Join(node *troupe.Node, cfg Config) (*Queue, error) { return join(queue.Join, node, cfg) }
 
 func join(joiner queue.Joiner, node *troupe.Node, cfg Config) (*Queue, error) {
-	broker, err := joiner(node, cfg.internal())
+	settings := cfg.internal()
+	settings.Convert = (&converter{node: node}).convert
+	broker, err := joiner(node, settings)
 	if err != nil {
 		return nil, err
 	}

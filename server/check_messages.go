@@ -6,6 +6,7 @@ package server
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -19,6 +20,8 @@ import (
 type messageCheck struct {
 	tally *undelivered.Tally
 	queue queue.Reader // nil without a queue
+	// isInNATS reports that the database does not have the queue's messages yet.
+	isInNATS bool
 }
 
 func (s *Server) newMessageCheck(kinds []troupe.KindInfo, formerKinds map[string]string) *messageCheck {
@@ -30,7 +33,11 @@ func (c *messageCheck) readQueue(ctx context.Context, store orm.Store) error {
 	if c.queue == nil {
 		return nil
 	}
-	return c.queue(ctx, store, c.tally.AddQueued)
+	err := c.queue(ctx, store, c.tally.AddQueued)
+	if c.isInNATS = errors.Is(err, queue.ErrNotImported); c.isInNATS {
+		return nil
+	}
+	return err
 }
 
 // print returns the number of handlers with messages that would fail.
@@ -52,6 +59,9 @@ func (c *messageCheck) print(out io.Writer) (problems int64) {
 			problems++
 			fmt.Fprintf(out, "    %d would fail\n    cause: %s\n    for example: %s\n", h.Failing, printable(h.Cause.Error()), printable(strings.Join(h.Examples, ", ")))
 		}
+	}
+	if c.isInNATS {
+		fmt.Fprintln(out, "  Messages in the queue are not counted, because they are still in NATS. This build starts only after their import; see docs/operate/import-queue.md.")
 	}
 	return problems
 }

@@ -8,7 +8,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -26,6 +25,8 @@ type Import struct {
 	// partitions that the queue will have. Both are optional.
 	MinEra     uint64
 	Partitions int
+	// Finish, if set, is called after the last commit. A crash can prevent that.
+	Finish func(context.Context)
 }
 
 // Store returns the database of the log.
@@ -46,7 +47,11 @@ func createLog(ctx context.Context, w *writer, fill func(context.Context, *Impor
 	}
 	h := &i.state.head
 	h.Era, h.Target = max(uint64(time.Now().UnixMicro()), i.MinEra), min(max(i.Partitions, 1), MaxPartitions)
-	return *h, i.commit(ctx)
+	err := i.commit(ctx)
+	if err == nil && i.Finish != nil {
+		i.Finish(ctx)
+	}
+	return *h, err
 }
 
 // clear deletes the rows of an interrupted import.
@@ -93,17 +98,17 @@ func (i *Import) AddMessage(ctx context.Context, m Message) error {
 	return i.commitIfFull(ctx)
 }
 
-// AddReceipt keeps an actor from storing a message again that is still in its outbox. sent is troupe.Letter.At.
-func (i *Import) AddReceipt(ctx context.Context, from troupe.Ref, sent int64) error {
-	sender, err := orm.Key(from)
-	if err != nil {
-		return fmt.Errorf("sender %v: %w", from, err)
-	}
+// AddReceipt keeps an actor from storing a message again that is still in its outbox. sender is the key of that
+// document in table, and sent is troupe.Letter.At.
+func (i *Import) AddReceipt(ctx context.Context, sender, table string, sent int64) error {
 	if !i.state.receipts.has(sender, sent) {
-		i.state.addReceipts(sender, nil, []int64{sent})
+		i.state.addReceipts(sender, []string{table}, []int64{sent})
 	}
 	return i.commitIfFull(ctx)
 }
+
+// SetPosition makes the log refuse the messages of one external stream up to a position.
+func (i *Import) SetPosition(p Position) { i.state.head.Streams = map[string]Position{p.Stream: p} }
 
 // AddID refuses another message with the ID and receiver of m, until Config.Keep after m.Stored. Add an ID only once.
 func (i *Import) AddID(ctx context.Context, m Message) error {
@@ -138,6 +143,9 @@ func Exists(ctx context.Context, store orm.Store) (bool, error) {
 
 // ErrExists refuses an import into a database whose log is in use.
 var ErrExists = errors.New("the database already has a queue")
+
+// ErrNotImported means that the database has no log, because its messages are in NATS.
+var ErrNotImported = errors.New("the database's queue is still in the NATS streams of an earlier version")
 
 // Create creates the log of a database on which no node runs. It fails with ErrExists if the log exists.
 func Create(ctx context.Context, store orm.Store, fill func(context.Context, *Import) error) error {

@@ -18,7 +18,7 @@ const RootPath = "github.com/troupe-go/troupe"
 
 // public lists the modules that users install with `go get`. Only these are released.
 var public = []string{
-	".", "account", "cmd/troupe", "console", "flow/editor", "gate", "hotfix", "mq",
+	".", "account", "cmd/troupe", "console", "flow/editor", "gate", "hotfix", "mq", "mq/nats",
 	"observe/otel", "observe/prom", "orm/mongo", "orm/mysql", "orm/postgres", "orm/sqlite", "table/xlsx",
 }
 

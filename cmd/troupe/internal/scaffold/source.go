@@ -36,7 +36,7 @@ type source struct {
 func publicModules() []string {
 	paths := []string{rootModule}
 	for _, dir := range []string{
-		"account", "cmd/troupe", "console", "flow/editor", "gate", "hotfix", "mq", "observe/otel", "observe/prom",
+		"account", "cmd/troupe", "console", "flow/editor", "gate", "hotfix", "mq", "mq/nats", "observe/otel", "observe/prom",
 		"orm/mongo", "orm/mysql", "orm/postgres", "orm/sqlite", "table/xlsx",
 	} {
 		paths = append(paths, rootModule+"/"+dir)
