@@ -17,6 +17,7 @@ require (
 	github.com/troupe-go/troupe/gate v0.0.0
 	github.com/troupe-go/troupe/hotfix v0.0.0
 	github.com/troupe-go/troupe/mq v0.0.0
+	github.com/troupe-go/troupe/mq/nats v0.0.0
 	github.com/troupe-go/troupe/observe/otel v0.0.0
 	github.com/troupe-go/troupe/observe/prom v0.0.0
 	github.com/troupe-go/troupe/orm/mongo v0.0.0
@@ -98,6 +99,7 @@ replace (
 	github.com/troupe-go/troupe/gate => ../gate
 	github.com/troupe-go/troupe/hotfix => ../hotfix
 	github.com/troupe-go/troupe/mq => ../mq
+	github.com/troupe-go/troupe/mq/nats => ../mq/nats
 	github.com/troupe-go/troupe/observe/otel => ../observe/otel
 	github.com/troupe-go/troupe/observe/prom => ../observe/prom
 	github.com/troupe-go/troupe/orm/mongo => ../orm/mongo

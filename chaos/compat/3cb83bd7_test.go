@@ -28,6 +28,7 @@ func TestStored3cb83bd7(t *testing.T) {
 				t.Run(filepath.Base(dir)+"/"+d.name, func(t *testing.T) {
 					s := restoreClubDatabase(t, d, dir)
 					unpack(t, filepath.Join(dir, d.name+".node.tar.gz"), s.dir)
+					s.importQueue(t, s.dir)
 					continueClub(t, s.clubVoter)
 				})
 			})
@@ -51,6 +52,9 @@ func TestStored3cb83bd7Standalone(t *testing.T) {
 					s := restoreClubDatabase(t, d, dir)
 					unpack(t, filepath.Join(dir, d.name+".node.tar.gz"), s.dir)
 					s.expectLease(t)
+					if !d.isShared() { // the embedded store of this commit has no copy of the queue
+						s.importQueue(t, s.dir)
+					}
 					continueClub(t, s.clubStandalone)
 				})
 			})
@@ -93,7 +97,7 @@ func restoreClubDatabase(t *testing.T, d database, dir string) site {
 func (s site) clubVoter(h *harness, cfg room.Config) server.Config {
 	store, err := s.open(h.ctx, s.address, s.tables)
 	h.check(err)
-	return room.Voter(cfg, s.dir, store, h.freePort())
+	return room.Voter(cfg, s.dir, store)
 }
 
 // clubHost is the host of -url. The lease stores it.

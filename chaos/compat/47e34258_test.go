@@ -54,6 +54,7 @@ func TestStored47e34258(t *testing.T) {
 					s := site{database: d, dir: t.TempDir()}
 					unpack(t, filepath.Join(dir, d.name+".node.tar.gz"), s.dir)
 					s.address, s.tables = d.restore(t, dir)
+					s.importQueue(t, s.dir)
 					resumeRealm(t, s)
 					reopenRealm(t, s)
 				})
@@ -105,7 +106,7 @@ func (s site) serveRealm(t *testing.T) realm {
 	w := realm{running{harness: newHarness(t)}, s.dir}
 	store, err := s.open(w.ctx, s.address, s.tables)
 	w.check(err)
-	cfg := game.Assembly(game.Config{Dir: s.dir, Store: store, QueuePort: w.freePort(), Logger: w.logger()})
+	cfg := game.Assembly(game.Config{Dir: s.dir, Store: store, Logger: w.logger()})
 	cfg.Node.Late = -1 // on a busy machine, expectNoLogin would get "the server is full" instead of the stored reason
 	w.Server, err = server.New(w.ctx, cfg)
 	w.check(err)

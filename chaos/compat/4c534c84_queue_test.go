@@ -135,7 +135,7 @@ func (w harborRun) retryDeadLetters() {
 		w.equal(fmt.Sprintf("%q has the handler's error", d.Reason), strings.Contains(d.Reason, deadReason), true)
 	}
 	w.equal("the dead letters", got, []string{
-		"Receive from player/3 to player/8, 1 tries", "spent from player/3 to consumer ledger-spent, 1 tries",
+		"Receive from player/3 to player/8, 1 tries", "spent from player/3 to consumer ledger, 1 tries",
 	})
 	for _, d := range dead {
 		w.check(w.queue().SendAgain(w.ctx, d.Number))

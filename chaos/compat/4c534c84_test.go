@@ -10,7 +10,6 @@ import (
 
 	"github.com/troupe-go/troupe"
 	harbor "github.com/troupe-go/troupe/chaos/compat/4c534c84"
-	"github.com/troupe-go/troupe/internal/proctest"
 	"github.com/troupe-go/troupe/mq"
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/transport/memory"
@@ -43,7 +42,7 @@ func (world harborWorld) folder() string {
 func (world harborWorld) String() string { return world.folder() + "/" + world.name }
 
 // TestStored4c534c84 opens each world twice, and continues it. A standalone server's database has a copy of the
-// queue, so those worlds are also opened without their files.
+// queue, so those worlds need no import, and are also opened without their files.
 func TestStored4c534c84(t *testing.T) {
 	t.Parallel()
 	var all sync.WaitGroup // the subtests mostly wait for timers
@@ -57,12 +56,16 @@ func TestStored4c534c84(t *testing.T) {
 					unpack(t, filepath.Join(dir, s.name+".node.tar.gz"), s.dir)
 				}
 				build := harborBuild{voters: world.voters, groups: newConsumers()}
+				if world.voters > 0 {
+					s.importQueue(t, s.voterDirs(world.voters)...)
+				}
 				s.runHarbor(t, build, harborRun.resume)
 				s.runHarbor(t, build, harborRun.reopen)
+				s.expectRetiredQueue(t)
 			})
 		}
 		all.Go(func() { test(world.String(), true) })
-		if world.voters == 0 && world.isShared() {
+		if world.voters == 0 {
 			all.Go(func() { test(world.String()+"/empty disk", false) })
 		}
 	}
@@ -74,6 +77,7 @@ type harborBuild struct {
 	voters int
 	groups *consumers
 	queue  mq.Config
+	parts  []server.Part
 	// prepare, if set, is called for each server before its start.
 	prepare func(running)
 }
@@ -99,16 +103,13 @@ func (s site) runHarbor(t *testing.T, build harborBuild, visit func(harborRun)) 
 
 func (s site) harborConfigs(h *harness, build harborBuild) (configs []server.Config) {
 	voters, network := harbor.Voters(build.voters), memory.New(1)
-	if len(voters) > 0 { // the queue's ports are offsets from those of the nodes
-		build.queue.RoutePort = proctest.ReservePorts(h.t, 2*len(voters)) - 1
-		build.queue.ClientPort = build.queue.RoutePort + len(voters)
-	}
 	for i := range max(len(voters), 1) {
 		cfg, err := harbor.Assembly(build.queue)
 		h.check(err)
 		cfg.Store, err = s.open(h.ctx, s.address, s.tables)
 		h.check(err)
 		cfg.DataDir, cfg.Node.Logger, cfg.Admin.Dev = s.dir, h.logger(), true
+		cfg.Parts = append(cfg.Parts, build.parts...)
 		cfg.Node.Late = -1 // on a busy machine, logins would get "the server is full"
 		if len(voters) > 0 {
 			harbor.MakeVoter(&cfg, voters[i], voters, network)

@@ -52,7 +52,8 @@ func (s site) writeHarbor(t *testing.T, voters int) {
 	build := harborBuild{voters: voters, groups: newConsumers(), queue: mq.Config{Tries: 1}}
 	build.prepare = func(node running) {
 		troupe.Provide(node.Node(), harbor.Policy(acceptProcessed))
-		troupe.Provide[troupe.Carrier](node.Node(), brokenLink{shared[*mq.Queue](node), &isCut})
+		carrier, _ := troupe.Service[troupe.Carrier](node.Node())
+		troupe.Provide[troupe.Carrier](node.Node(), brokenLink{carrier, &isCut})
 	}
 	s.runHarbor(t, build, func(w harborRun) {
 		w.writeDeadLetters()
@@ -87,16 +88,16 @@ func acceptProcessed(p harbor.Payment) error {
 
 // brokenLink is a queue that the outboxes cannot reach while isCut is set.
 type brokenLink struct {
-	queue *mq.Queue
+	troupe.Carrier
 	isCut *atomic.Bool
 }
 
 // Carry implements troupe.Carrier.
-func (l brokenLink) Carry(ctx context.Context, from troupe.Ref, last troupe.Mark, letters []troupe.Letter) (uint64, troupe.Mark, error) {
+func (l brokenLink) Carry(ctx context.Context, from troupe.Ref, letters []troupe.Letter) (uint64, error) {
 	if l.isCut.Load() {
-		return 0, last, mq.ErrNotReady
+		return 0, mq.ErrNotReady
 	}
-	return l.queue.Carry(ctx, from, last, letters)
+	return l.Carrier.Carry(ctx, from, letters)
 }
 
 func (w harborRun) writeDeadLetters() {
@@ -175,7 +176,8 @@ func (w harborRun) writeOutbox() {
 	w.check(w.player(payer).Spend(w.ctx, outboxEvent))
 	box := w.document(payer).Outbox
 	w.equal("the messages in the outbox", len(box.Out), 5)
-	_, _, err := w.queue().Carry(w.ctx, w.player(payer).Ref(), box.Last, box.Out[:2])
+	link, _ := troupe.Service[troupe.Carrier](w.Node())
+	_, err := link.(brokenLink).Carrier.Carry(w.ctx, w.player(payer).Ref(), box.Out[:2])
 	w.check(err)
 	w.awaitPending(9, 2)
 }

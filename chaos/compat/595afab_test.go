@@ -44,6 +44,7 @@ func TestStored595afab(t *testing.T) {
 						s := site{database: d, dir: t.TempDir()}
 						unpack(t, filepath.Join(dir, d.name+".node.tar.gz"), s.dir)
 						s.address, s.tables = d.restore(t, dir)
+						s.importQueue(t, s.dir)
 						resumeServer(t, s, r)
 						reopenServer(t, s)
 					})
@@ -102,7 +103,7 @@ func (s site) assembleServer(t *testing.T) running {
 	w := running{harness: newHarness(t)}
 	store, err := s.open(w.ctx, s.address, s.tables)
 	w.check(err)
-	cfg, err := game.Assembly(game.Config{Dir: s.dir, Store: store, QueuePort: w.freePort(), Logger: w.logger()})
+	cfg, err := game.Assembly(game.Config{Dir: s.dir, Store: store, Logger: w.logger()})
 	w.check(err)
 	w.Server, err = server.New(w.ctx, cfg)
 	w.check(err)

@@ -27,6 +27,7 @@ func TestStored977a3622Standalone(t *testing.T) {
 	for _, dir := range storedVersions(t, "977a3622/testdata/standalone/v*") {
 		t.Run(filepath.Base(dir), func(t *testing.T) {
 			s := restoreStandalone(t, dir)
+			s.importQueue(t, s.dir)
 			for _, visit := range []func(town){town.resume, town.reopen} {
 				runTown(t, s.standalone, visit)
 			}

@@ -36,6 +36,7 @@ func TestStored977a3622(t *testing.T) {
 					if d.variable != "" { // a standalone node does not check the owner of a file
 						s.expectStandaloneRefusal(t)
 					}
+					s.importQueue(t, s.dir)
 					resumeClusterTown(t, s)
 					reopenClusterTown(t, s)
 				})
@@ -66,7 +67,7 @@ func reopenClusterTown(t *testing.T, s site) {
 func (s site) voter(h *harness) server.Config {
 	store, err := s.open(h.ctx, s.address, s.tables)
 	h.check(err)
-	return game.Voter(h.logger(), s.dir, store, h.freePort())
+	return game.Voter(h.logger(), s.dir, store)
 }
 
 func (w town) expectReference(want time.Time) {

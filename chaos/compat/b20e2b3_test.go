@@ -76,6 +76,7 @@ func TestStoredB20e2b3(t *testing.T) {
 						s := site{database: d, dir: t.TempDir()}
 						unpack(t, filepath.Join(dir, d.name+".node.tar.gz"), s.dir)
 						s.address, s.tables = d.restore(t, dir)
+						s.importQueue(t, s.dir)
 						gifts := resume(t, s, r)
 						reopen(t, s, gifts)
 					})
@@ -306,7 +307,7 @@ func (s site) assemble(t *testing.T) *world {
 	store, err := s.open(w.ctx, s.address, s.tables)
 	w.check(err)
 	w.World, err = game.New(w.ctx, game.Config{
-		Dir: s.dir, Store: store, QueuePort: w.freePort(), Logger: w.logger(),
+		Dir: s.dir, Store: store, Logger: w.logger(),
 	})
 	w.check(err)
 	return w

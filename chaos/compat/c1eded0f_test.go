@@ -41,6 +41,9 @@ func testCasinos(t *testing.T, pattern string, node fairNode) {
 					s := site{database: d, dir: t.TempDir()}
 					s.address, s.tables = d.restore(t, dir)
 					unpack(t, filepath.Join(dir, d.name+".node.tar.gz"), s.dir)
+					if isCluster := node(s.dir, nil).Node.Cluster != nil; isCluster || !d.isShared() {
+						s.importQueue(t, s.dir)
+					}
 					// This fault fails each attempt to resume, but does not pause a running room.
 					failResume := func(r *casino.Rules) { r.Status = func(room.Seat, room.Status) { panic("not corrected yet") } }
 					s.runCasino(t, node, casino.Build{Break: failResume}, casinoRun.resume)
@@ -70,7 +73,7 @@ func (s site) runCasino(t *testing.T, node fairNode, build casino.Build, visit f
 	w := casinoRun{running: running{harness: newHarness(t)}, events: make(chan *openpb.Bag, 100)}
 	store, err := s.open(w.ctx, s.address, s.tables)
 	w.check(err)
-	cfg := casino.Assembly(w.freePort() - 1) // an offset from the node's port
+	cfg := casino.Assembly()
 	cfg.Node, cfg.DataDir, cfg.Store = node(s.dir, store).Node, s.dir, store
 	cfg.Node.Logger = w.logger()
 	w.Server, err = server.New(w.ctx, cfg)

@@ -10,8 +10,6 @@ import (
 	"sync"
 	"testing"
 	"time"
-
-	"github.com/troupe-go/troupe/internal/proctest"
 )
 
 // site is the location of a world's files and tables.
@@ -37,8 +35,6 @@ func newHarness(t *testing.T) *harness {
 }
 
 func (w *harness) logger() *slog.Logger { return slog.New(slog.NewTextHandler(&w.log, nil)) }
-
-func (w *harness) freePort() int { return proctest.ReservePorts(w.t, 1) }
 
 // finish takes the result of the program's shutdown, and prints the log if the test failed.
 func (w *harness) finish(err error) {

@@ -11,8 +11,9 @@ import (
 	"github.com/troupe-go/troupe/mq"
 )
 
-// raise keeps the messages of a stored world in their streams and outboxes until the queue has more partitions.
+// raise keeps the messages of a stored world in the queue and their outboxes until the queue has more partitions.
 type raise struct {
+	troupe.Carrier
 	queue *mq.Queue
 	done  atomic.Bool
 }
@@ -26,16 +27,17 @@ func (r *raise) accept() error {
 }
 
 // Carry implements troupe.Carrier.
-func (r *raise) Carry(ctx context.Context, from troupe.Ref, last troupe.Mark, letters []troupe.Letter) (uint64, troupe.Mark, error) {
+func (r *raise) Carry(ctx context.Context, from troupe.Ref, letters []troupe.Letter) (uint64, error) {
 	if err := r.accept(); err != nil {
-		return 0, last, err
+		return 0, err
 	}
-	return r.queue.Carry(ctx, from, last, letters)
+	return r.Carrier.Carry(ctx, from, letters)
 }
 
 // install must precede the node's start.
 func (r *raise) install(node *troupe.Node, queue *mq.Queue) {
 	r.queue = queue
+	r.Carrier, _ = troupe.Service[troupe.Carrier](node)
 	troupe.Provide[troupe.Carrier](node, r)
 }
 

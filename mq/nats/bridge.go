@@ -19,6 +19,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/backoff"
+	"github.com/troupe-go/troupe/internal/loglimit"
 	"github.com/troupe-go/troupe/internal/queue"
 	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/mq/internal/natsmsg"
@@ -45,9 +46,10 @@ var errNotConnected = errors.New("not connected to NATS")
 
 // Bridge is a node's part of the bridge. Any goroutine may call its methods.
 type Bridge struct {
-	node  *troupe.Node
-	queue *queue.Queue
-	cfg   Config
+	node    *troupe.Node
+	queue   *queue.Queue
+	cfg     Config
+	repeats loglimit.Limiter
 
 	ctx    context.Context // ends with the node, or with Stop
 	cancel context.CancelFunc
@@ -141,15 +143,15 @@ func retryPauses() backoff.Backoff {
 
 // stayConnected returns when the bridge has stopped.
 func (b *Bridge) stayConnected() {
-	isLogged := false
+	logged := ""
 	for pauses := retryPauses(); b.ctx.Err() == nil; sleep.For(b.ctx, pauses.Next()) {
 		err := b.useConnection(func() {
 			pauses.Reset()
-			isLogged = false
+			logged = ""
 		})
-		if b.report(outageConnection, err); !isLogged && b.ctx.Err() == nil {
-			b.node.Logger().Warn("nats: bridge not connected, retrying", "err", err)
-			isLogged = true
+		if b.report(outageConnection, err); err.Error() != logged && b.ctx.Err() == nil {
+			b.repeats.Warn(b.node.Logger(), "nats: bridge not connected, retrying", "err", err)
+			logged = err.Error()
 		}
 	}
 }

@@ -90,6 +90,9 @@ func (b *Bridge) prepareMessages(ctx context.Context, js jetstream.JetStream) er
 	if err != nil || !b.isEarlierEvents(&events.CachedInfo().Config) {
 		return errForeignStream
 	}
+	if err := b.queue.Wait(ctx); err != nil { // the node may be starting
+		return err
+	}
 	imported, err := b.queue.LastPosition(ctx, b.cfg.Name)
 	if err != nil {
 		return err

@@ -29,10 +29,7 @@ const Retention = 100 * 365 * 24 * time.Hour
 const League leaderboard.Board = "league"
 
 // The voter's address is stored in the Raft log. It exists only on an in-memory network.
-const (
-	nodeAddr = "127.0.0.1:1"
-	nodePort = 1
-)
+const nodeAddr = "127.0.0.1:1"
 
 // Config configures Standalone and Voter.
 type Config struct {
@@ -42,13 +39,12 @@ type Config struct {
 }
 
 // Standalone returns a standalone node. The caller sets its database and its directory.
-func Standalone(cfg Config) server.Config { return assemble(cfg, mq.Config{}) }
+func Standalone(cfg Config) server.Config { return assemble(cfg) }
 
 // Voter returns the only voter of a cluster. dir contains the Raft directory and the queue directory.
-// queuePort is a free loopback port for the embedded NATS server.
-func Voter(cfg Config, dir string, store orm.Store, queuePort int) server.Config {
+func Voter(cfg Config, dir string, store orm.Store) server.Config {
 	network := memory.New(1)
-	c := assemble(cfg, mq.Config{ClientPort: queuePort - nodePort, MaxBytes: 16 << 20})
+	c := assemble(cfg)
 	c.DataDir, c.Store, c.Node.Name = dir, store, "n1"
 	c.Node.Cluster = &troupe.ClusterConfig{
 		Name: c.Name, Listen: nodeAddr, Advertise: nodeAddr, Dev: true, Voter: true, DataDir: filepath.Join(dir, "raft"),
@@ -58,8 +54,7 @@ func Voter(cfg Config, dir string, store orm.Store, queuePort int) server.Config
 	return c
 }
 
-func assemble(cfg Config, queue mq.Config) server.Config {
-	queue.KeepDead, queue.GiveUp = Retention, Retention
+func assemble(cfg Config) server.Config {
 	boards := map[leaderboard.Board]leaderboard.Rules{allTime: {Scoring: leaderboard.Sum}, League: cfg.League}
 	return server.Config{
 		Name: "room", HTTP: "127.0.0.1:0", PlainText: true,
@@ -69,7 +64,7 @@ func assemble(cfg Config, queue mq.Config) server.Config {
 		Parts: []server.Part{
 			matchmaker(), leaderboard.Part(leaderboard.Config{Boards: boards}),
 			gate.Part(gate.PartConfig{Authenticate: authenticate}),
-			postgres.Part(postgres.Options{}), mq.Part(queue),
+			postgres.Part(postgres.Options{}), mq.Part(mq.Config{KeepDead: Retention, GiveUp: Retention}),
 		},
 	}
 }

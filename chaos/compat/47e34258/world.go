@@ -28,17 +28,13 @@ import (
 const retention = 100 * 365 * 24 * time.Hour
 
 // The node's address is stored in the Raft log. It exists only on an in-memory network.
-const (
-	nodeAddr = "127.0.0.1:1"
-	nodePort = 1
-)
+const nodeAddr = "127.0.0.1:1"
 
 // Config configures Assembly.
 type Config struct {
-	Dir       string // contains the Raft directory and the queue directory
-	Store     orm.Store
-	QueuePort int // free loopback port for the embedded NATS server
-	Logger    *slog.Logger
+	Dir    string // contains the Raft directory and the queue directory
+	Store  orm.Store
+	Logger *slog.Logger
 }
 
 // Assembly returns the only voter of a cluster. The provider "platform" takes a ticket for the user's ID.
@@ -58,7 +54,7 @@ func Assembly(cfg Config) server.Config {
 			account.Part(account.Config{Grace: retention, Tickets: map[string]account.TicketFunc{
 				"platform": func(_ context.Context, ticket string) (string, error) { return ticket, nil },
 			}}),
-			mq.Part(mq.Config{ClientPort: cfg.QueuePort - nodePort, MaxBytes: 16 << 20, KeepDead: retention, KeepEvents: retention, Tries: 1000}),
+			mq.Part(mq.Config{KeepDead: retention, KeepEvents: retention, Tries: 1000}),
 			history.Part(history.Config{Keep: history.Forever}),
 			jobs.Part(jobs.Config{}),
 		},

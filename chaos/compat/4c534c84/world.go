@@ -44,8 +44,7 @@ type Tables struct {
 
 // Assembly returns a standalone server without its database and its directory.
 func Assembly(queue mq.Config) (server.Config, error) {
-	queue.MaxBytes = 16 << 20
-	queue.KeepDead, queue.KeepEvents, queue.KeepHistory, queue.GiveUp = retention, retention, retention, retention
+	queue.KeepDead, queue.KeepEvents, queue.GiveUp = retention, retention, retention
 	files, err := fs.Sub(tableFiles, "tables")
 	return server.Config{
 		Name: "harbor", HTTP: "127.0.0.1:0",

@@ -32,10 +32,7 @@ var tableFiles embed.FS
 const retention = 100 * 365 * 24 * time.Hour
 
 // The node's address is stored in the Raft log. It exists only on an in-memory network.
-const (
-	nodeAddr = "127.0.0.1:1"
-	nodePort = 1
-)
+const nodeAddr = "127.0.0.1:1"
 
 // ItemID is the key of an Item.
 type ItemID int32
@@ -55,10 +52,9 @@ type Tables struct {
 
 // Config configures Assembly.
 type Config struct {
-	Dir       string // contains the Raft directory and the queue directory
-	Store     orm.Store
-	QueuePort int // free loopback port for the embedded NATS server
-	Logger    *slog.Logger
+	Dir    string // contains the Raft directory and the queue directory
+	Store  orm.Store
+	Logger *slog.Logger
 }
 
 // Assembly returns the only voter of a cluster. The query parameter "name" logs a player in.
@@ -78,7 +74,7 @@ func Assembly(cfg Config) (server.Config, error) {
 			gate.Part(gate.PartConfig{Authenticate: func(_ context.Context, r *http.Request) (gate.Identity, error) {
 				return gate.Identity{Player: troupe.Name("player", r.URL.Query().Get("name"))}, nil
 			}}),
-			mq.Part(mq.Config{ClientPort: cfg.QueuePort - nodePort, MaxBytes: 16 << 20, KeepDead: retention, KeepEvents: retention, Tries: 1000}),
+			mq.Part(mq.Config{KeepDead: retention, KeepEvents: retention, Tries: 1000}),
 			table.Part[Tables](files),
 		},
 	}, err

@@ -29,19 +29,15 @@ import (
 const retention = 100 * 365 * 24 * time.Hour
 
 // The voter's address is stored in the Raft log. It exists only on an in-memory network.
-const (
-	nodeAddr = "127.0.0.1:1"
-	nodePort = 1
-)
+const nodeAddr = "127.0.0.1:1"
 
 // Standalone returns a standalone node. The caller sets its database and its directory with flags.
-func Standalone(logger *slog.Logger) server.Config { return assemble(logger, mq.Config{}) }
+func Standalone(logger *slog.Logger) server.Config { return assemble(logger) }
 
 // Voter returns the only voter of a cluster. dir contains the Raft directory and the queue directory.
-// queuePort is a free loopback port for the embedded NATS server.
-func Voter(logger *slog.Logger, dir string, store orm.Store, queuePort int) server.Config {
+func Voter(logger *slog.Logger, dir string, store orm.Store) server.Config {
 	network := memory.New(1)
-	c := assemble(logger, mq.Config{ClientPort: queuePort - nodePort, MaxBytes: 16 << 20})
+	c := assemble(logger)
 	c.HTTP, c.DataDir, c.Store, c.Node.Name = "127.0.0.1:0", dir, store, "n1"
 	c.Node.Cluster = &troupe.ClusterConfig{
 		Name: c.Name, Listen: nodeAddr, Advertise: nodeAddr, Dev: true, Voter: true, DataDir: filepath.Join(dir, "raft"),
@@ -51,8 +47,7 @@ func Voter(logger *slog.Logger, dir string, store orm.Store, queuePort int) serv
 	return c
 }
 
-func assemble(logger *slog.Logger, queue mq.Config) server.Config {
-	queue.KeepDead, queue.GiveUp = retention, retention
+func assemble(logger *slog.Logger) server.Config {
 	return server.Config{
 		Name:      "world",
 		Node:      troupe.Config{Logger: logger},
@@ -64,7 +59,7 @@ func assemble(logger *slog.Logger, queue mq.Config) server.Config {
 			account.Part(account.Config{}),
 			console.Part(console.Config{}),
 			history.Part(history.Config{Keep: history.Forever}),
-			mq.Part(queue),
+			mq.Part(mq.Config{KeepDead: retention, GiveUp: retention}),
 		},
 	}
 }

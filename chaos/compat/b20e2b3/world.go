@@ -34,22 +34,18 @@ var chartFiles embed.FS
 const Retention = 100 * 365 * 24 * time.Hour
 
 // The node's address is stored in the Raft log. It exists only on an in-memory network.
-const (
-	nodeAddr = "127.0.0.1:1"
-	nodePort = 1
-)
+const nodeAddr = "127.0.0.1:1"
 
 // Types returns the document types of the program.
 func Types() []*orm.Type {
-	return slices.Concat([]*orm.Type{orm.Document[Account]("account")}, mq.Documents(), rollout.Documents())
+	return slices.Concat([]*orm.Type{orm.Document[Account]("account")}, rollout.Documents())
 }
 
 // Config configures a World.
 type Config struct {
-	Dir       string // contains the Raft directory and the queue directory
-	Store     orm.Store
-	QueuePort int // free loopback port for the embedded NATS server
-	Logger    *slog.Logger
+	Dir    string // contains the Raft directory and the queue directory
+	Store  orm.Store
+	Logger *slog.Logger
 }
 
 // World is the only voter of a cluster, with its database, queue and gate.
@@ -100,10 +96,7 @@ func (w *World) join(cfg Config) error {
 	if err := w.Node.Register(troupe.Virtual[Player]("player"), troupe.Virtual[Zone]("zone")); err != nil {
 		return err
 	}
-	if w.Queue, err = mq.Join(w.Node, mq.Config{
-		DataDir: filepath.Join(cfg.Dir, "queue"), ClientPort: cfg.QueuePort - nodePort,
-		MaxBytes: 16 << 20, KeepDead: Retention, KeepEvents: Retention,
-	}); err != nil {
+	if w.Queue, err = mq.Join(w.Node, mq.Config{KeepDead: Retention, KeepEvents: Retention}); err != nil {
 		return err
 	}
 	gates, err := gate.Join(w.Node)

@@ -25,8 +25,7 @@ import (
 const retention = 50 * 365 * 24 * time.Hour
 
 // Assembly returns the server without its database. The caller provides *Build before the start.
-// queuePort is mq.Config.ClientPort.
-func Assembly(queuePort int) server.Config {
+func Assembly() server.Config {
 	return server.Config{
 		Name: "mygame", HTTP: "127.0.0.1:0",
 		Kinds: []troupe.Kind{troupe.Virtual[Player]("player"), troupe.Virtual[Table]("table")},
@@ -35,7 +34,7 @@ func Assembly(queuePort int) server.Config {
 		},
 		Parts: []server.Part{
 			room.Part(room.Config{PublicRooms: true}),
-			mq.Part(mq.Config{ClientPort: queuePort, MaxBytes: 16 << 20, KeepEvents: retention}),
+			mq.Part(mq.Config{KeepEvents: retention}),
 		},
 	}
 }
