@@ -139,7 +139,7 @@ func TestInvalidMessages(t *testing.T) {
 	g := startGame(t, b, t.TempDir())
 	b.shop()
 	cases := [][2]string{
-		{"game.shop.eu1.to.mq.0.Append", "may not send to mq"},
+		{"game.shop.eu1.to.mq.0.Append", `may not send to "mq/0"`},
 		{"game.stranger.eu1.to.box.1.Take", `"stranger" may not send`},
 		{"game.shop.eu1.to.box.one.Take", "is no key"},
 		{"game.shop.eu1.to.box.1", "no message's subject"},
