@@ -54,7 +54,7 @@ func (b *backup) Stream(_ context.Context, p Partition, _ uint64) (Stream, error
 
 func (b *backup) EachRecord(ctx context.Context, p Partition, _ string, visit func(*Record) error) error {
 	prefix := fmt.Sprintf("%016x/%02x/", b.head.Generation, int(p-deadStream))
-	return scan(ctx, b.store, tableNamed(backupTable), orm.Query{After: &orm.Position{Key: prefix}}, func(row *orm.Row) error {
+	return scan(ctx, b.store, tableNamed(backupTable), prefix, func(row *orm.Row) error {
 		seq, isInStream := strings.CutPrefix(row.Key, prefix)
 		if !isInStream {
 			return errEndScan

@@ -74,7 +74,7 @@ type Database struct {
 // Read returns nil if the database has never had an earlier queue. It only reads, and that queue may run meanwhile.
 func Read(ctx context.Context, store orm.Store) (*Database, error) {
 	d := &Database{store: store, readers: make(map[string]reader), backup: backup{store: store}}
-	err := scan(ctx, store, tableNamed(readersTable), orm.Query{}, func(row *orm.Row) error {
+	err := scan(ctx, store, tableNamed(readersTable), "", func(row *orm.Row) error {
 		var r reader
 		if err := json.Unmarshal(row.Data, &r); err != nil {
 			return fmt.Errorf("row %s: %w", row.Key, err)
@@ -213,18 +213,18 @@ func find(ctx context.Context, store orm.Store, table *orm.Table, q orm.Query) (
 }
 
 // pageRows is small, because a row can have a megabyte.
-const pageRows = 64
+const pageRows = 128
 
 // errEndScan ends a scan without an error.
 var errEndScan = errors.New("end of the scan")
 
-// scan visits all rows of a query.
-func scan(ctx context.Context, store orm.Store, table *orm.Table, q orm.Query, visit func(*orm.Row) error) error {
-	for q.Limit = pageRows; ; {
+// scan visits the rows that follow a key.
+func scan(ctx context.Context, store orm.Store, table *orm.Table, after string, visit func(*orm.Row) error) error {
+	for q := (orm.Query{Limit: pageRows, After: &orm.Position{Key: after}}); ; {
 		rows, err := find(ctx, store, table, q)
 		for i := 0; i < len(rows) && err == nil; i++ {
 			err = visit(&rows[i])
-			q.After = &orm.Position{Value: rows[i].Order, Key: rows[i].Key}
+			q.After.Key = rows[i].Key
 		}
 		if errors.Is(err, errEndScan) {
 			return nil

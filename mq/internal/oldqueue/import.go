@@ -44,7 +44,7 @@ type importer struct {
 	db     *Database
 	log    *queue.Import
 	source Source
-	// isBackup reports that the source is in the database, where actors may be saving their outboxes.
+	// isBackup reports that the source is the backup in the database.
 	isBackup bool
 	streams  map[Partition]Stream
 	// mismatches has the cause for each stream that disagrees with the database.

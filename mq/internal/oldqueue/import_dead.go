@@ -53,9 +53,7 @@ func (i *importer) addDeadLetters(ctx context.Context) error {
 	return i.source.EachDead(ctx, func(r *Record) error {
 		id, _, _ := strings.Cut(r.Header.Get(headerID), "/") // a repair has appended the number of a replaced dead letter
 		d := i.deadLetterOf(r)
-		if err := i.noteRefused(ctx, &d, id); err != nil {
-			return err
-		}
+		i.noteRefused(&d, id)
 		if i.deadIDs[id] = true; i.retried[r.Seq] {
 			return nil
 		}
@@ -65,15 +63,14 @@ func (i *importer) addDeadLetters(ctx context.Context) error {
 }
 
 // noteRefused marks the letter that a sender has turned into this dead letter. Its ID is "ADDRESS NUMBER TIME".
-func (i *importer) noteRefused(ctx context.Context, d *queue.DeadLetter, id string) error {
+func (i *importer) noteRefused(d *queue.DeadLetter, id string) {
 	kind, key, _ := strings.Cut(d.Message.Origin, ".")
 	from, invalid := natsmsg.ParseAddress(kind, key)
 	_, stamp, _ := strings.Cut(id, natsmsg.Escape(d.Message.Origin+" "))
 	m := queue.Message{From: i.stored(from)}
-	if n, _ := fmt.Sscanf(stamp, "%d=20%d", &m.Number, &m.Sent); n != 2 || invalid != nil { // n has the outcome
-		return nil //nolint:nilerr // a reader has stored this dead letter
+	if _, err := fmt.Sscanf(stamp, "%d=20%d", &m.Number, &m.Sent); err == nil && invalid == nil {
+		i.noteStored(&m, func(l *letter) bool { return l.Number == m.Number })
 	}
-	return i.noteStored(ctx, &m, func(l *letter) bool { return l.Number == m.Number })
 }
 
 // deadLetterOf decodes a record with the subject NAME_dead.kind.key.Handler.

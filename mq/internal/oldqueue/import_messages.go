@@ -85,15 +85,13 @@ func (i *importer) addRecord(ctx context.Context, p Partition, r *Record, isDone
 	m.Imported = offsetOf(p, s.Era, r.Seq)
 	end := i.db.endOf(p)
 	isBeyondEnd := end != nil && m.Number != 0 && end.Ends[p.index()].Less(m.Imported.At)
-	err := i.noteStored(ctx, &m, func(l *letter) bool {
+	i.noteStored(&m, func(l *letter) bool {
 		if l.To.IsZero() {
 			return p == Main
 		}
 		return p.has(l.To) && !isBeyondEnd
 	})
-	if err == nil {
-		err = i.addID(ctx, r)
-	}
+	err := i.addID(ctx, r)
 	if err != nil || !r.isMessage() || isBeyondEnd || i.deadIDs[p.deadID(m.Imported.At)] {
 		return err
 	}
@@ -161,21 +159,17 @@ func (i *importer) addID(ctx context.Context, r *Record) error {
 
 // noteStored marks the letters in the sender's outbox that a stored message proves to be stored. A sender has
 // stored its messages in order within each stream. isInStream selects the letters of the message's stream.
-func (i *importer) noteStored(ctx context.Context, m *queue.Message, isInStream func(*letter) bool) (err error) {
-	key, invalid := orm.Key(m.From)
-	if m.Number == 0 || invalid != nil {
-		return nil //nolint:nilerr // an actor without a key has no outbox
+func (i *importer) noteStored(m *queue.Message, isInStream func(*letter) bool) {
+	key, err := orm.Key(m.From)
+	if m.Number == 0 || err != nil { // an actor without a key has no outbox
+		return
 	}
 	box := i.outboxes.byKey[key]
-	if i.isBackup { // loadUnsent can miss an outbox that is being saved
-		box, err = i.outboxes.load(ctx, key)
-	}
 	for n := 0; box != nil && n < len(box.letters); n++ {
 		l := &box.letters[n]
 		isSame, isEarlier := l.Number == m.Number && l.At == m.Sent, l.Number < m.Number && l.At <= m.Sent
 		l.isStored = l.isStored || (isSame || isEarlier) && isInStream(l)
 	}
-	return err
 }
 
 // addReceipts keeps the senders from repeating the messages that are stored, or that may have been processed.

@@ -136,7 +136,7 @@ func TestImport(t *testing.T) {
 			}))
 			require.Equal(t, c.pending, pending)
 			var receipts struct{ Sent map[string]json.RawMessage }
-			require.NoError(t, scan(t.Context(), f.store, tableNamed("troupe_queue_log"), orm.Query{}, func(row *orm.Row) error {
+			require.NoError(t, scan(t.Context(), f.store, tableNamed("troupe_queue_log"), "", func(row *orm.Row) error {
 				return json.Unmarshal(row.Data, &receipts)
 			}))
 			require.Equal(t, c.receipts, string(receipts.Sent["player/1"]))

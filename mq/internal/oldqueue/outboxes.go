@@ -8,7 +8,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -51,37 +50,34 @@ func isDueColumn(c orm.Column) bool {
 }
 
 func openOutboxes(ctx context.Context, store orm.Store) (*outboxes, error) {
-	lister, ok := store.(interface {
-		ListTables(context.Context) ([]*orm.Table, error)
-	})
-	if !ok {
-		return nil, errors.New("the store cannot list its tables")
-	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	tables, err := lister.ListTables(ctx)
-	tables = slices.DeleteFunc(tables, func(t *orm.Table) bool { return !slices.ContainsFunc(t.Columns, isDueColumn) })
-	return &outboxes{store: store, tables: tables, byKey: make(map[string]*outbox)}, err
+	tables, err := store.ListTables(ctx)
+	o := &outboxes{store: store, byKey: make(map[string]*outbox)}
+	for _, t := range tables {
+		if slices.ContainsFunc(t.Columns, isDueColumn) {
+			o.tables = append(o.tables, tableNamed(t.Name))
+		}
+	}
+	return o, err
 }
 
-// loadUnsent reads all outboxes that have immediate messages.
+// loadUnsent reads all outboxes that have immediate messages. It uses no index, because that needs Migrate, and
+// because an actor that saves meanwhile can move its row within the index.
 func (o *outboxes) loadUnsent(ctx context.Context) error {
 	for _, table := range o.tables {
-		for _, column := range table.Columns {
-			if !isDueColumn(column) {
-				continue
+		err := scan(ctx, o.store, table, "", func(row *orm.Row) error {
+			if !bytes.Contains(row.Data, []byte(`"Method"`)) { // it has no letter
+				return nil
 			}
-			q := orm.Query{OrderBy: column.Name, Where: []orm.Condition{{Column: column.Name, Op: orm.Ge, Value: int64(1)}}}
-			err := scan(ctx, o.store, table, q, func(row *orm.Row) error {
-				box, err := outboxIn(table, row)
-				if box != nil && len(box.letters) > 0 {
-					o.byKey[row.Key] = box
-				}
-				return err
-			})
-			if err != nil {
-				return err
+			box, err := outboxIn(table, row)
+			if box != nil && len(box.letters) > 0 {
+				o.byKey[row.Key] = box
 			}
+			return err
+		})
+		if err != nil {
+			return err
 		}
 	}
 	return nil
@@ -107,7 +103,7 @@ func (o *outboxes) load(ctx context.Context, key string) (*outbox, error) {
 // hasSent reports whether any actor has ever sent a message.
 func (o *outboxes) hasSent(ctx context.Context) (hasSent bool, err error) {
 	for i := 0; i < len(o.tables) && !hasSent && err == nil; i++ {
-		err = scan(ctx, o.store, o.tables[i], orm.Query{}, func(row *orm.Row) error {
+		err = scan(ctx, o.store, o.tables[i], "", func(row *orm.Row) error {
 			box, err := outboxIn(o.tables[i], row)
 			if hasSent = box != nil && box.sentAt != 0; hasSent {
 				return errEndScan
