@@ -216,14 +216,24 @@ func TestImportAcceptsLoss(t *testing.T) {
 			require.NoError(t, err)
 			require.Zero(t, result.Messages)
 			s.runHarbor(t, harborBuild{voters: 1, groups: newConsumers()}, func(w harborRun) {
-				w.expectReceived(east, backlog[0], backlog[5]) // the earlier queue has tried to deliver backlog[4]
+				w.check(w.player(payer).Pay(w.ctx, east, afterUpgrade))
+				w.await("the new payment", func() bool { return slices.Contains(w.document(east).Received, afterUpgrade) })
 				w.expectReceived(punctual, processed...)
 				dead, err := w.queue().DeadLetters(w.ctx, 0, 100)
 				w.check(err)
+				// The earlier queue has tried to deliver backlog[4]. Whether backlog[5] is in doubt depends on the files.
+				for payment, mayArrive := range map[harbor.Payment]bool{backlog[4]: false, backlog[5]: true} {
+					note := fmt.Sprintf("%c%s", len(payment.Note), payment.Note) // as protobuf has it
+					isInDoubt := slices.ContainsFunc(dead, func(d mq.DeadLetter) bool {
+						return d.To == troupe.ID("player", east) && strings.Contains(d.Reason, "outbox") && strings.Contains(string(d.Args), note)
+					})
+					hasArrived := slices.Contains(w.document(east).Received, payment)
+					require.True(t, hasArrived != isInDoubt && (mayArrive || isInDoubt), "%v: arrived %t, in doubt %t", payment, hasArrived, isInDoubt)
+				}
 				has := func(reason string) bool {
 					return slices.ContainsFunc(dead, func(d mq.DeadLetter) bool { return strings.Contains(d.Reason, reason) })
 				}
-				require.True(t, has("for player/1, player/2, player/5") && has("still in its sender's outbox"), "%+v", dead)
+				require.True(t, has("for player/1, player/2, player/5"), "%+v", dead)
 			})
 		})
 	}

@@ -86,7 +86,10 @@ func (i *importer) addRecord(ctx context.Context, p Partition, r *Record, isDone
 	end := i.db.endOf(p)
 	isBeyondEnd := end != nil && m.Number != 0 && end.Ends[p.index()].Less(m.Imported.At)
 	i.noteStored(&m, func(l *letter) bool {
-		if l.To.IsZero() {
+		switch {
+		case i.mismatches[p] != "" && l.At != m.Sent: // the stream may be that of another game
+			return false
+		case l.To.IsZero():
 			return p == Main
 		}
 		return p.has(l.To) && !isBeyondEnd
