@@ -141,7 +141,7 @@ func (m *model) assembly(int) server.Config {
 	return server.Config{
 		Kinds:     []troupe.Kind{troupe.Virtual[purse]("purse", troupe.IdleAfter(2*time.Second))},
 		Documents: []*orm.Type{orm.Document[purseData]("purse")},
-		Parts: []server.Part{mq.Part(mq.Config{Tries: modelTries}), {Name: "model", Setup: func(_ context.Context, s *server.Server) error {
+		Parts: []server.Part{mq.Part(mq.Config{Tries: modelTries}), {Name: "model", Needs: []string{"queue"}, Setup: func(_ context.Context, s *server.Server) error {
 			carrier, _ := troupe.Service[troupe.Carrier](s.Node())
 			troupe.Provide[troupe.Carrier](s.Node(), echo{carrier, m})
 			troupe.Provide(s.Node(), m)

@@ -217,7 +217,7 @@ func (w *world) assembly(node int) server.Config {
 	cfg := server.Config{
 		Kinds:     []troupe.Kind{troupe.Virtual[ledger](w.kind, troupe.IdleAfter(time.Minute))},
 		Documents: []*orm.Type{orm.Document[ledgerData]("ledger")},
-		Parts: []server.Part{mq.Part(w.cfg), {Name: "test", Setup: func(_ context.Context, s *server.Server) error {
+		Parts: []server.Part{mq.Part(w.cfg), {Name: "test", Needs: []string{"queue"}, Setup: func(_ context.Context, s *server.Server) error {
 			carrier, _ := troupe.Service[troupe.Carrier](s.Node())
 			troupe.Provide[troupe.Carrier](s.Node(), faultyCarrier{carrier, w})
 			troupe.Provide(s.Node(), w)
