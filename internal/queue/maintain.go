@@ -27,8 +27,8 @@ func (p *partition) maintain() {
 	p.tasks.Go(p.report)
 	var place placement
 	for p.activateChildren(); sleep.For(p.ctx, maintainEvery); p.activateChildren() {
-		if p.number != 0 && place.shouldMove(p.q.node, p.number) {
-			p.actor.Passivate()
+		if p.number != 0 {
+			place.correct(p)
 		}
 	}
 }

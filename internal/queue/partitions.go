@@ -199,8 +199,10 @@ type placement struct {
 	checkAt time.Time
 }
 
-// shouldMove reports true at most once for a set of nodes.
-func (c *placement) shouldMove(node *troupe.Node, partition int) bool {
+// correct moves a partition once the nodes have been the same for moveAfter. Passivation would not do: the
+// next request arrives at once, and activates the partition on the same node.
+func (c *placement) correct(p *partition) {
+	node := p.q.node
 	var hosts []string
 	for _, m := range node.Members() {
 		if !m.Draining && slices.Contains(m.Kinds, otherKind) {
@@ -210,9 +212,11 @@ func (c *placement) shouldMove(node *troupe.Node, partition int) bool {
 	if !slices.Equal(hosts, c.hosts) {
 		c.hosts, c.checkAt = hosts, time.Now().Add(moveAfter)
 	}
-	if c.checkAt.IsZero() || time.Now().Before(c.checkAt) {
-		return false
+	if len(hosts) == 0 || c.checkAt.IsZero() || time.Now().Before(c.checkAt) {
+		return
 	}
 	c.checkAt = time.Time{}
-	return len(hosts) > 0 && hosts[partition%len(hosts)] != node.Name()
+	if err := node.Inspect().Move(p.q.ctx, actorOf(p.number), hosts[p.number%len(hosts)]); err != nil {
+		c.checkAt = time.Now().Add(moveAfter)
+	}
 }
