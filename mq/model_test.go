@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 // The model of the queue: purses exchange gold in a cluster with faults. Each round ends with a check of the
-// books, and the next one starts on empty disks, from a backup that was made during traffic.
+// books, and the next one starts from a backup that was made during traffic.
 //
 // The seed selects the gifts and the faults. It does not determine how goroutines are scheduled.
 
@@ -61,9 +61,13 @@ func testModel(t *testing.T, newDatabase func(*testing.T) modelDatabase) {
 					t: t, seed: seed, database: database, random: rand.New(rand.NewPCG(seed, 1)), noise: rand.New(rand.NewPCG(seed, 2)),
 					attempts: make(map[int64]int), handled: make(map[int64]bool),
 				}
+				m.store = database.open(t, m.aroundSave)
+				t.Cleanup(func() { require.NoError(t, m.store.Close()) })
+				m.cluster = troupetest.Start(t, troupetest.Config{Nodes: modelNodes, Disk: true, Seed: seed, Store: m.store, Server: m.assembly})
 				for round := range modelRounds {
 					if round > 0 {
-						database.restore(t, m.backups[m.random.IntN(len(m.backups))])
+						database.restore(t, m.store, m.backups[m.random.IntN(len(m.backups))])
+						m.cluster.RestartAll()
 					}
 					m.playRound()
 				}
@@ -77,8 +81,8 @@ type modelDatabase interface {
 	// open returns a store that passes each Save through around.
 	open(t *testing.T, around aroundSave) orm.Store
 	backUp(t *testing.T, store orm.Store) []byte
-	// restore is called while no store is open.
-	restore(t *testing.T, backup []byte)
+	// restore reopens the store with the content of a backup. No node may run.
+	restore(t *testing.T, store orm.Store, backup []byte)
 }
 
 type aroundSave func(save func() ([]orm.Outcome, error)) ([]orm.Outcome, error)
@@ -91,24 +95,27 @@ type embeddedStore struct {
 	around aroundSave
 }
 
-func (s embeddedStore) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
+func (s *embeddedStore) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
 	return s.around(func() ([]orm.Outcome, error) { return s.Store.Save(ctx, groups) })
 }
 
 func (d embeddedDatabase) open(t *testing.T, around aroundSave) orm.Store {
 	store, err := bolt.Open(string(d), bolt.Options{})
 	require.NoError(t, err)
-	return embeddedStore{store, around}
+	return &embeddedStore{store, around}
 }
 
 func (embeddedDatabase) backUp(t *testing.T, store orm.Store) []byte {
 	var backup bytes.Buffer
-	require.NoError(t, store.(embeddedStore).Backup(&backup))
+	require.NoError(t, store.(*embeddedStore).Backup(&backup))
 	return backup.Bytes()
 }
 
-func (d embeddedDatabase) restore(t *testing.T, backup []byte) {
+func (d embeddedDatabase) restore(t *testing.T, store orm.Store, backup []byte) {
+	require.NoError(t, store.Close())
 	require.NoError(t, os.WriteFile(string(d), backup, 0o600))
+	s := store.(*embeddedStore)
+	s.Store = d.open(t, nil).(*embeddedStore).Store
 }
 
 type model struct {
@@ -121,7 +128,7 @@ type model struct {
 
 	store   orm.Store
 	cluster *troupetest.Cluster
-	// round ends before the cluster does, and requests has the goroutines that use it.
+	// round ends before its nodes do, and requests has the goroutines that use it.
 	round    context.Context
 	requests sync.WaitGroup
 
@@ -196,9 +203,7 @@ func (e echo) Carry(ctx context.Context, from troupe.Ref, letters []troupe.Lette
 func (m *model) playRound() {
 	var endRound context.CancelFunc
 	m.round, endRound = context.WithCancel(m.t.Context())
-	m.store, m.confirmedPrizes = m.database.open(m.t, m.aroundSave), nil
-	defer func() { require.NoError(m.t, m.store.Close()) }()
-	m.cluster = troupetest.Start(m.t, troupetest.Config{Nodes: modelNodes, Disk: true, Seed: m.seed, Store: m.store, Server: m.assembly})
+	m.confirmedPrizes = nil
 	defer func() {
 		endRound()
 		for node := range modelNodes {

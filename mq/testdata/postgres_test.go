@@ -91,7 +91,7 @@ func (d postgresDatabase) do(request func(context.Context)) {
 }
 
 func (d postgresDatabase) open(t *testing.T, around aroundSave) orm.Store {
-	s := postgresStore{do: d.do, around: around}
+	s := &postgresStore{do: d.do, around: around}
 	var err error
 	d.do(func(ctx context.Context) { s.Store, err = postgres.Open(ctx, d.url, postgres.Options{LoadConns: 2}) })
 	require.NoError(t, err)
@@ -102,9 +102,11 @@ func (d postgresDatabase) backUp(t *testing.T, _ orm.Store) []byte {
 	return d.run(t, nil, "pg_dump", "--format=custom")
 }
 
-func (d postgresDatabase) restore(t *testing.T, backup []byte) {
+func (d postgresDatabase) restore(t *testing.T, store orm.Store, backup []byte) {
+	require.NoError(t, store.Close())
 	d.run(t, nil, "psql", "--no-psqlrc", "--command=DROP SCHEMA public CASCADE; CREATE SCHEMA public")
 	d.run(t, backup, "pg_restore", "--single-transaction", "--no-owner", "--no-acl")
+	store.(*postgresStore).Store = d.open(t, nil).(*postgresStore).Store
 }
 
 func (d postgresDatabase) run(t *testing.T, input []byte, program string, flags ...string) []byte {
@@ -122,69 +124,69 @@ type postgresStore struct {
 	around aroundSave
 }
 
-func (s postgresStore) Close() (err error) {
+func (s *postgresStore) Close() (err error) {
 	s.do(func(context.Context) { err = s.Store.Close() })
 	return err
 }
 
-func (s postgresStore) Tokens(_ context.Context, t *orm.Table, after string, limit int) (rows []orm.Row, err error) {
+func (s *postgresStore) Tokens(_ context.Context, t *orm.Table, after string, limit int) (rows []orm.Row, err error) {
 	s.do(func(ctx context.Context) { rows, err = s.Store.Tokens(ctx, t, after, limit) })
 	return rows, err
 }
 
-func (s postgresStore) ClearTokens(_ context.Context, t *orm.Table, first, last string) (err error) {
+func (s *postgresStore) ClearTokens(_ context.Context, t *orm.Table, first, last string) (err error) {
 	s.do(func(ctx context.Context) { err = s.Store.ClearTokens(ctx, t, first, last) })
 	return err
 }
 
-func (s postgresStore) Migrate(_ context.Context, tables []*orm.Table) (err error) {
+func (s *postgresStore) Migrate(_ context.Context, tables []*orm.Table) (err error) {
 	s.do(func(ctx context.Context) { err = s.Store.Migrate(ctx, tables) })
 	return err
 }
 
-func (s postgresStore) LoadFence(_ context.Context, t *orm.Table, key string, first orm.Token) (row orm.Row, err error) {
+func (s *postgresStore) LoadFence(_ context.Context, t *orm.Table, key string, first orm.Token) (row orm.Row, err error) {
 	s.do(func(ctx context.Context) { row, err = s.Store.LoadFence(ctx, t, key, first) })
 	return row, err
 }
 
-func (s postgresStore) Read(_ context.Context, t *orm.Table, key string) (row orm.Row, err error) {
+func (s *postgresStore) Read(_ context.Context, t *orm.Table, key string) (row orm.Row, err error) {
 	s.do(func(ctx context.Context) { row, err = s.Store.Read(ctx, t, key) })
 	return row, err
 }
 
-func (s postgresStore) Install(_ context.Context, fences []orm.Install) (outcomes []orm.Outcome, err error) {
+func (s *postgresStore) Install(_ context.Context, fences []orm.Install) (outcomes []orm.Outcome, err error) {
 	s.do(func(ctx context.Context) { outcomes, err = s.Store.Install(ctx, fences) })
 	return outcomes, err
 }
 
-func (s postgresStore) Save(_ context.Context, groups []orm.Group) ([]orm.Outcome, error) {
+func (s *postgresStore) Save(_ context.Context, groups []orm.Group) ([]orm.Outcome, error) {
 	return s.around(func() (outcomes []orm.Outcome, err error) {
 		s.do(func(ctx context.Context) { outcomes, err = s.Store.Save(ctx, groups) })
 		return outcomes, err
 	})
 }
 
-func (s postgresStore) SwapToken(_ context.Context, t *orm.Table, key string, was, next orm.Token) (now orm.Token, err error) {
+func (s *postgresStore) SwapToken(_ context.Context, t *orm.Table, key string, was, next orm.Token) (now orm.Token, err error) {
 	s.do(func(ctx context.Context) { now, err = s.Store.SwapToken(ctx, t, key, was, next) })
 	return now, err
 }
 
-func (s postgresStore) Find(_ context.Context, t *orm.Table, q orm.Query) (rows []orm.Row, err error) {
+func (s *postgresStore) Find(_ context.Context, t *orm.Table, q orm.Query) (rows []orm.Row, err error) {
 	s.do(func(ctx context.Context) { rows, err = s.Store.Find(ctx, t, q) })
 	return rows, err
 }
 
-func (s postgresStore) EmptyRows(_ context.Context, t *orm.Table, after string, limit int) (rows []orm.Row, next string, err error) {
+func (s *postgresStore) EmptyRows(_ context.Context, t *orm.Table, after string, limit int) (rows []orm.Row, next string, err error) {
 	s.do(func(ctx context.Context) { rows, next, err = s.Store.EmptyRows(ctx, t, after, limit) })
 	return rows, next, err
 }
 
-func (s postgresStore) Purge(_ context.Context, t *orm.Table, rows []orm.Row) (err error) {
+func (s *postgresStore) Purge(_ context.Context, t *orm.Table, rows []orm.Row) (err error) {
 	s.do(func(ctx context.Context) { err = s.Store.Purge(ctx, t, rows) })
 	return err
 }
 
-func (s postgresStore) Count(_ context.Context, t *orm.Table, where []orm.Condition) (n int64, err error) {
+func (s *postgresStore) Count(_ context.Context, t *orm.Table, where []orm.Condition) (n int64, err error) {
 	s.do(func(ctx context.Context) { n, err = s.Store.Count(ctx, t, where) })
 	return n, err
 }
