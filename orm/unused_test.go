@@ -61,15 +61,14 @@ func startDonorCluster(t *testing.T, nodes int, defersFences bool) *donorCluster
 		Setup: func(_ int, n *troupe.Node) {
 			troupe.Provide(n, noStartingGold{})
 			troupe.Provide(n, &w.script)
+			queue, _ := server.Shared[*troupetest.Queue](server.Of(n))
+			queue.Join(n)
 		},
 		Node: func(_ int, cfg *troupe.Config) {
 			cfg.DeadLetter = func(troupe.DeadLetter) { w.deadLetters.Add(1) }
 		},
 	})
 	w.node, w.db, w.queue = c.Node(0), c.Server(0).DB(), c.Queue()
-	for i := range nodes {
-		w.queue.Join(c.Node(i))
-	}
 	return w
 }
 
