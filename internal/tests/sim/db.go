@@ -13,7 +13,9 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/internal/identity"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/ormtest"
 )
 
 // errConnection is what a client of the database sees when it cannot know
@@ -26,6 +28,8 @@ type database struct {
 	history *history
 	trouble bool              // whether writes misbehave at all
 	onWrite func(data []byte) // may be nil
+	// tables, if set, has the rows of the queue, and a copy of the documents for the queue's queries.
+	tables *ormtest.Memory
 
 	mu   sync.Mutex
 	rng  *rand.Rand
@@ -52,14 +56,28 @@ func (s *session) Capabilities() orm.Capabilities {
 }
 
 // Migrate implements orm.Store.
-func (s *session) Migrate(context.Context, []*orm.Table) error { return nil }
+func (s *session) Migrate(ctx context.Context, tables []*orm.Table) error {
+	if s.tables == nil {
+		return nil
+	}
+	return s.tables.Migrate(ctx, tables)
+}
 
 // Find implements orm.Store.
-func (s *session) Find(_ context.Context, t *orm.Table, _ orm.Query) ([]orm.Row, error) {
-	if t.Name == identity.Table {
+func (s *session) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {
+	switch {
+	case t.Name == identity.Table:
 		return nil, orm.ErrSchema // the tables are fixed
+	case s.tables == nil:
+		return nil, nil
+	case s.gone.Load() || s.cut.Load():
+		return nil, errConnection
 	}
-	return nil, nil
+	return s.tables.Find(ctx, t, q)
+}
+
+func isOfQueue(t *orm.Table) bool {
+	return t.Name == private.QueueLogTable || t.Name == private.QueueItemsTable
 }
 
 // Close implements orm.Store.
@@ -114,7 +132,13 @@ func (s *session) LoadFence(ctx context.Context, t *orm.Table, key string, first
 	if err := s.travel(ctx, f.there); err != nil {
 		return orm.Row{}, err
 	}
-	row, err := s.load(t.Name+"/"+key, first)
+	var row orm.Row
+	var err error
+	if isOfQueue(t) {
+		row, err = s.tables.LoadFence(ctx, t, key, first)
+	} else {
+		row, err = s.load(t.Name+"/"+key, first)
+	}
 	if e := s.travel(ctx, f.back); e != nil {
 		return orm.Row{}, e
 	}
@@ -257,7 +281,20 @@ func (d *database) apply(groups []orm.Group) []orm.Outcome {
 	return out
 }
 
+// saveInTables ignores the end of the request, because a write may arrive after it.
+func (d *database) saveInTables(g orm.Group) orm.Outcome {
+	outcomes, err := d.tables.Save(context.Background(), []orm.Group{g})
+	if err != nil {
+		d.history.violated("the database has refused a write to %s: %v", g[0].Table.Name, err)
+		return orm.Fenced
+	}
+	return outcomes[0]
+}
+
 func (d *database) applyLocked(g orm.Group) orm.Outcome {
+	if len(g) > 0 && isOfQueue(g[0].Table) {
+		return d.saveInTables(g)
+	}
 	for _, w := range g {
 		r := d.rows[w.Table.Name+"/"+w.Key]
 		if r == nil || !w.Token.CanWrite(r.Token) && w.Token != r.Token {
@@ -273,6 +310,11 @@ func (d *database) applyLocked(g orm.Group) orm.Outcome {
 		}
 		*r = orm.Row{Key: w.Key, Token: w.Token, Schema: w.Schema, Data: bytes.Clone(w.Data)}
 		d.history.accepted(key, w.Token, w.Token.Fence(), false)
+		if d.tables != nil && w.Table.Name != identity.Table {
+			d.saveInTables(orm.Group{{Table: w.Table, Key: w.Key, Mode: orm.Remove}})
+			w.Mode = orm.Insert
+			d.saveInTables(orm.Group{w})
+		}
 		if d.onWrite != nil {
 			d.onWrite(w.Data)
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/transport"
 	"github.com/troupe-go/troupe/transport/memory"
 	"github.com/troupe-go/troupe/troupetest"
@@ -35,7 +36,7 @@ type loadRun struct {
 func newLoadRun(t testing.TB, c *cluster, load *Load) *loadRun {
 	c.load = &loadRun{cluster: c, Load: load, ledger: newLedger(c.hist, load), queue: troupetest.NewQueue(t)}
 	c.typ = orm.Document[account]("account")
-	c.db.onWrite = c.load.ledger.saved
+	c.db.onWrite, c.db.tables = c.load.ledger.saved, ormtest.NewMemory()
 	return c.load
 }
 
