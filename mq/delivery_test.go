@@ -179,6 +179,53 @@ func TestManyFailingReceiversDelayNoOther(t *testing.T) {
 	})
 }
 
+func TestRetriesOfManyFailingReceiversArePaced(t *testing.T) {
+	const receivers, period = 1000, 2 * time.Second
+	inWorld(t, mq.Config{}, func(t *testing.T, w *world) {
+		var attempts atomic.Int64
+		w.start()
+		for _, key := range numbered("r", receivers) {
+			w.faults.Store("activate "+key, func() error {
+				attempts.Add(1)
+				return errBug
+			})
+			require.NoError(t, w.sendAs(key, key, "1"))
+		}
+		time.Sleep(period)
+		require.Greater(t, attempts.Load(), int64(receivers))
+		require.Less(t, attempts.Load(), int64(receivers+700*period.Seconds()))
+	})
+}
+
+func TestDamagedRowDelaysNoOtherReceiver(t *testing.T) {
+	inWorld(t, mq.Config{}, func(t *testing.T, w *world) {
+		keys := numbered("r", 40)
+		w.start()
+		for _, key := range keys {
+			w.faults.Store("activate "+key, failing)
+			w.send("a", key, "1")
+		}
+		time.Sleep(10 * time.Second)
+		w.stop()
+		var damaged orm.Group
+		for bucket := range 32 {
+			key := fmt.Sprintf("parked/%02d/0", bucket)
+			damaged = append(damaged, orm.Write{Table: &orm.Table{Name: "troupe_queue_items"}, Key: key, Data: []byte(`"x"`), Mode: orm.Insert})
+		}
+		_, err := w.memory.Save(t.Context(), []orm.Group{damaged})
+		require.NoError(t, err)
+
+		w.faults.Clear()
+		w.faults.Store("activate "+keys[0], failing) // its bucket is scanned again
+		w.start()
+		time.Sleep(3 * time.Minute)
+		for _, key := range keys[1:] {
+			require.Equal(t, []string{"1"}, w.got(key), key)
+		}
+		require.Contains(t, w.problem("parked messages cannot be read").Cause, "parked/")
+	})
+}
+
 func TestReceiverSlowerThanTheTimeoutOfItsBatch(t *testing.T) {
 	inWorld(t, mq.Config{}, func(t *testing.T, w *world) {
 		calls, texts := w.count("b", taking(1500*time.Millisecond)), numbered("", 40)
@@ -302,7 +349,7 @@ func (w *world) shiftOutbox(key string, skew time.Duration) {
 	var data ledgerData
 	stored := w.memory.Documents("ledger")[rowKey]
 	require.NoError(w.t, json.Unmarshal([]byte(stored), &data))
-	sent, token := data.Outbox.SentAt, w.memory.Tokens("ledger")[rowKey]
+	sent, token := data.Outbox.SentAt, w.memory.RowTokens("ledger")[rowKey]
 	token.Seq++
 	outcomes, err := w.memory.Save(ctx, []orm.Group{{{
 		Table: table, Key: rowKey, Token: token, Schema: 1, Index: []any{int64(1)},

@@ -22,6 +22,9 @@ import (
 const (
 	// maxAttempts bounds the attempts under way, and maxRetries those among them that follow a failure.
 	maxAttempts, maxRetries = 4096, 256
+	// failedSlotTime is how long a retry that has failed keeps its slot. So failing receivers get about 500 attempts
+	// a second and leave the node time for the others, while those that have recovered are served at full speed.
+	failedSlotTime = 500 * time.Millisecond
 	// slowAfter is when a receiver counts as slow. Its attempt then frees its slot.
 	slowAfter = time.Second
 	// A line that has failed quickTries times in a row stays in memory only as one of maxResidents.
@@ -73,6 +76,8 @@ type line struct {
 	place    *list.Element
 	priority int
 	timer    *time.Timer
+	// isFromFirstScan exempts its first attempt from failedSlotTime. After a start, its receiver may well be healthy.
+	isFromFirstScan bool
 	// started, if not nil, is closed when the line stops waiting for its first slot.
 	started chan struct{}
 
@@ -82,7 +87,7 @@ type line struct {
 func newDelivery(p *partition, era uint64, hasParked bool) *delivery {
 	d := &delivery{p: p, era: era, lines: make(map[troupe.Ref]*line), rescan: make(chan struct{}, 1), dropped: make(chan struct{}, 1)}
 	d.wakeups, _ = troupe.Service[memlimit.Wakeups[troupe.Ref]](p.q.node)
-	d.backlog.hasUnknown = hasParked
+	d.backlog = backlog{hasUnknown: hasParked, isFirstScan: hasParked}
 	return d
 }
 

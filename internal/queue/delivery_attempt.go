@@ -13,6 +13,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/backoff"
 	"github.com/troupe-go/troupe/internal/due"
+	"github.com/troupe-go/troupe/internal/sleep"
 )
 
 const (
@@ -58,11 +59,21 @@ type attempt struct {
 }
 
 func (a *attempt) run() {
-	pause := a.try(a.d.p.ctx)
+	ctx := a.d.p.ctx
+	pause := a.try(ctx)
 	a.d.mu.Lock()
 	defer a.d.mu.Unlock()
-	if a.d.p.ctx.Err() == nil {
-		a.d.continueLocked(a.line, pause)
+	if ctx.Err() != nil {
+		return
+	}
+	isPaced := pause >= minPause && a.slots == &a.d.retries && a.verdict == "" && !a.isFromFirstScan
+	a.isFromFirstScan = false
+	a.d.continueLocked(a.line, pause)
+	if isPaced {
+		a.d.startAttemptsLocked()
+		a.d.mu.Unlock()
+		sleep.For(ctx, failedSlotTime)
+		a.d.mu.Lock()
 	}
 	a.freeSlotLocked()
 }
@@ -213,7 +224,7 @@ func (a *attempt) finish(ctx context.Context, done int) error {
 		e.finish()
 	}
 	a.advanceLocked(done)
-	a.d.backlog.hasProgress = true
+	a.d.backlog.hasProgress = a.d.backlog.hasProgress || a.entries == nil
 	return nil
 }
 

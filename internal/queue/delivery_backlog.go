@@ -5,6 +5,7 @@
 package queue
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -16,8 +17,10 @@ import (
 type backlog struct {
 	// hasUnknown reports that there may be such receivers. Each new line then begins with a query.
 	hasUnknown bool
-	// hasProgress reports that a message has been processed since the last scan began.
+	// hasProgress reports that a parked message has been processed since the last scan began.
 	hasProgress bool
+	// isFirstScan is set until the scan after the partition's start has ended.
+	isFirstScan bool
 	// now describes the lines that were dropped since the last scan began. During a scan, before has the earlier ones.
 	now, before droppedLines
 }
@@ -82,26 +85,26 @@ func (d *delivery) endScan(err error) (hasProgress bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	b := &d.backlog
+	b.isFirstScan = false
 	b.hasUnknown, b.before = err != nil || b.now.count > 0, droppedLines{}
 	return b.hasProgress
 }
 
-func (d *delivery) scanBuckets(ctx context.Context) error {
+// scanBuckets returns the first error.
+func (d *delivery) scanBuckets(ctx context.Context) (err error) {
 	var parked [MaxPartitions]int
 	d.p.inspect(func(s *state) { parked = s.head.Parked })
 	for bucket, count := range parked {
-		if count == 0 {
-			continue
-		}
-		if err := d.scanBucket(ctx, bucket); err != nil {
-			return err
+		if count > 0 && ctx.Err() == nil {
+			err = cmp.Or(err, d.scanBucket(ctx, bucket))
 		}
 	}
-	return nil
+	return err
 }
 
 // scanBucket gives a line to each receiver in a bucket. It reads at most one page of each receiver's messages.
-func (d *delivery) scanBucket(ctx context.Context, bucket int) error {
+// A damaged row delays only its own receiver.
+func (d *delivery) scanBucket(ctx context.Context, bucket int) (damage error) {
 	t := d.p.tables
 	for after, limit := "", firstPage; d.p.owns(bucket); {
 		rows, err := t.find(ctx, t.items, parkedPrefix(bucket), after, limit)
@@ -114,7 +117,8 @@ func (d *delivery) scanBucket(ctx context.Context, bucket int) error {
 			}
 			var m Message
 			if err := decode(&rows[i], &m); err != nil {
-				return err
+				damage, after = cmp.Or(damage, err), rows[i].Key
+				continue
 			}
 			if err := d.revive(ctx, &m); err != nil {
 				return err
@@ -122,11 +126,11 @@ func (d *delivery) scanBucket(ctx context.Context, bucket int) error {
 			after = receiverPrefix(m.To) + afterPrefix
 		}
 		if len(rows) < limit {
-			return nil
+			break
 		}
 		limit = pageAfter(rows)
 	}
-	return nil
+	return damage
 }
 
 // revive gives the receiver of a parked message a line, and waits until that has a slot. The line counts as one
@@ -139,6 +143,7 @@ func (d *delivery) revive(ctx context.Context, first *Message) error {
 	}
 	started := make(chan struct{})
 	l := &line{to: first.To, parkings: 1, page: firstPage, oldest: first.Stored, failures: quickTries, started: started}
+	l.isFromFirstScan = d.backlog.isFirstScan
 	d.lines[l.to] = l
 	d.enqueueLocked(l)
 	d.startAttemptsLocked()
