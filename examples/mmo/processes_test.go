@@ -165,7 +165,7 @@ func newCluster(t *testing.T, database string, bots int) *cluster {
 		c.dsn = proctest.Postgres(t, "")
 	}
 	c.group = proctest.ForTest(t)
-	port := proctest.ReservePorts(t, 200+2*len(c.nodes)) // the queue adds 100 and 200 to the port of its node
+	port := proctest.ReservePorts(t, 2*len(c.nodes))
 	for index := range c.nodes {
 		c.addresses = append(c.addresses, proctest.Addr(port+2*index))
 		c.pages = append(c.pages, proctest.Addr(port+2*index+1))

@@ -32,7 +32,7 @@ func TestMain(m *testing.M) {
 func TestProcesses(t *testing.T) {
 	testlevel.Long(t, "runs five processes for minutes")
 	t.Setenv("TICKET_KEY", string(testKey))
-	const adminPorts, clientPorts, allPorts = 10, 20, 205 // the queue uses the ports from 100 and 200
+	const adminPorts, clientPorts, allPorts = 10, 20, 25
 	db, first := proctest.MySQL(t), proctest.ReservePorts(t, allPorts)
 	group, names := proctest.ForTest(t), []string{"game1", "game2", "game3", "gate1", "gate2"}
 	addr := func(offset int) string { return proctest.Addr(first + offset) }

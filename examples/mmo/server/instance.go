@@ -78,7 +78,7 @@ func (s *Server) assembly(i *Instance, index int) (server.Config, error) {
 	cfg.Parts = slices.Concat(cfg.Parts, fixes, s.consoleParts(index), []server.Part{
 		// SyncLater is set because all replicas share this machine's disk, where their syncs would delay the
 		// Raft log. Written data survives a crash of the process without a sync.
-		mq.Part(mq.Config{DataDir: filepath.Join(s.dataDir, "queue", i.Name), SyncLater: true}),
+		mq.Part(mq.Config{}),
 		{Name: "keys", Before: []string{"gate"}, Start: shareKeys},
 		gate.Part(gate.PartConfig{
 			Authenticate: s.authenticate, AnyGate: true,

@@ -103,10 +103,10 @@ func TestSecretsAppearInNoOutput(t *testing.T) {
 		DeadLetter: func(d troupe.DeadLetter) { fmt.Fprintf(out, "dead letter %+v\n", d) },
 	})
 	require.NoError(t, err)
-	db, err := orm.Open(ctx, ormtest.NewMemory(), orm.Config{Types: append(mq.Documents(), orm.Document[accountData]("account")), Logger: log})
+	db, err := orm.Open(ctx, ormtest.NewMemory(), orm.Config{Types: []*orm.Type{orm.Document[accountData]("account")}, Logger: log})
 	require.NoError(t, err)
 	troupe.Provide(node, db)
-	queue, err := mq.Join(node, mq.Config{DataDir: t.TempDir(), Tries: 1, SyncLater: true})
+	queue, err := mq.Join(node, mq.Config{Tries: 1})
 	require.NoError(t, err)
 	desk, err := admin.Join(node, admin.Config{Dev: true})
 	require.NoError(t, err)
@@ -178,7 +178,9 @@ func TestSecretsAppearInNoOutput(t *testing.T) {
 	sender := troupe.HandleOf(node, troupe.ID("account", 1)).With(queue.As(ctx, "shop", "order"))
 	require.NoError(t, troupe.PostDurable(sender, setLogin, time.Time{}, loginArgs{"fail", Login{"ada", marker}, 480913557}))
 	until("/queue/dead", "refused by the handler", func() {})
-	request("POST", "/queue/again", map[string]any{"number": 1})
+	dead, err := queue.DeadLetters(ctx, 0, 1)
+	require.NoError(t, err)
+	require.NotContains(t, request("POST", "/queue/again", map[string]any{"number": dead[0].Number}), "error")
 
 	until("/api/actor/account/1", `"ByHost":{"eu":{"User":"ada"}}`, func() {})
 	until("/api/faults", "bug in the handler", func() {})
