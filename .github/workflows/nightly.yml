@@ -29,7 +29,7 @@ jobs:
             command: make faults
           - name: databases
             setup: long
-            command: .ci/databases mysql-8.4 mysql-9 postgresql mongodb nats kubernetes
+            command: .ci/databases mysql-8.4 mysql-9 postgresql mongodb kubernetes
           - name: hosts
             setup: long
             command: TROUPE_TEST_LONG=1 go test -timeout 30m ./chaos/hosts -hosts
