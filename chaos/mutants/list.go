@@ -82,9 +82,9 @@ func guildBank() []string {
 	return []string{"./internal/tests/txtest", "-run", "TestGuildBank", "-failfast", "-timeout", "120s", "-seeds", "10"}
 }
 
-// restores is the model of the queue's backups and restores.
-func restores() []string {
-	return []string{"./mq", "-run", "TestModelOfRestores", "-failfast", "-timeout", "200s"}
+// queueState is the model of the queue's log. Its mutants break the rules L1 to L6 of package queue, in that order.
+func queueState() []string {
+	return []string{"./internal/queue", "-run", "TestStateModel", "-failfast", "-timeout", "200s"}
 }
 
 // listed are 17 rules without which an invariant of docs/contributing/reliability.md breaks.
@@ -313,15 +313,24 @@ var extra = []mutant{
 	{name: "fence-trusts-ended-session", layer: "L0", edits: []edit{
 		{"cluster_fence.go", "session < msg.FromEpoch && cl.alive(session)", "session < msg.FromEpoch"},
 	}, check: []string{".", "-run", "TestFenceRefusesOldEpochOfEndedSession"}, anyFailure: true},
-	{name: "restore-ignores-partition", layer: "L2", edits: []edit{
-		{"mq/backup_restore.go", "return !box.InPartition.Less(l.At)", "return !box.In.Less(l.At)"},
-	}, check: restores(), anyFailure: true},
-	{name: "restore-skips-next-event", layer: "L0", edits: []edit{
-		{"mq/backup_restore.go", "case id.seq >= c.Next:", "case id.seq > c.Next:"},
-	}, check: []string{"./mq", "-run", "TestEmptyDiskKeepsEvents"}, anyFailure: true},
-	{name: "restore-skips-last-unread", layer: "L2", edits: []edit{
-		{"mq/unread.go", "\t}\n\treturn compareBatch()\n}", "\t}\n\treturn nil\n}"},
-	}, check: restores(), anyFailure: true},
+	{name: "log-releases-needed-receipt", layer: "L1", edits: []edit{
+		{"internal/queue/state_receipts.go", "if mayBeUnsent(sender, sent) {", "if false {"},
+	}, check: queueState(), anyFailure: true},
+	{name: "log-lowers-horizon", layer: "L1", edits: []edit{
+		{"internal/queue/state_receipts.go", "max(s.head.Horizon, sent)", "sent"},
+	}, check: queueState(), anyFailure: true},
+	{name: "log-accepts-old-ticket", layer: "L1", edits: []edit{
+		{"internal/queue/state_receipts.go", "uint64(r.Ticket) > s.head.Released", "r.Ticket != 0"},
+	}, check: queueState(), anyFailure: true},
+	{name: "log-split-restarts-numbers", layer: "L1", edits: []edit{
+		{"internal/queue/state.go", "theirs.Groups = nil", "theirs.Groups, theirs.End = nil, 0"},
+	}, check: queueState(), anyFailure: true},
+	{name: "log-parks-out-of-order", layer: "L1", edits: []edit{
+		{"internal/queue/state_journal.go", "isOldest = isOldest && hasRoom", "isOldest = hasRoom"},
+	}, check: queueState(), anyFailure: true},
+	{name: "log-keeps-dead-message", layer: "L1", edits: []edit{
+		{"internal/queue/state_journal.go", "s.unpark([]*Message{m}); err != nil", "error(nil); err != nil"},
+	}, check: queueState(), anyFailure: true},
 	{name: "area-ignores-new-viewers", layer: "L0", edits: []edit{
 		{"gate/room/area.go", "if !v.hidden || !slices.Equal(seenBy, v.seenBy) {", "if !v.hidden {"},
 	}, check: []string{"./gate/room", "-run", "TestAreaShowsWhatIsNear"}, anyFailure: true},
