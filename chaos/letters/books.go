@@ -12,6 +12,8 @@ import (
 
 // Books are the sums over all documents.
 type Books struct {
+	// Paid counts the payments that payers have saved.
+	Paid int64 `json:"paid"`
 	// Taken counts the payments that purses have received.
 	Taken int64 `json:"taken"`
 	// SentBack counts the payments that purses have returned, and Returned those that have arrived.
@@ -42,6 +44,7 @@ func ReadBooks(ctx context.Context, db *orm.DB) (b Books, err error) {
 	payersErr := each(ctx, db, func(d *payerData) {
 		b.Gold += d.Gold
 		b.Wrong += d.Wrong
+		b.Paid += d.Done
 		b.Asked += d.Asked
 		b.Reminded += d.Reminded
 		b.Waiting += int64(len(d.Outbox.Out))

@@ -72,7 +72,10 @@ func testRestore(t *testing.T, heading, db, restored string, local *strings.Repl
 
 	startOn(db)
 	require.EqualValues(t, 1, earn("ann"))
-	f.run(local.Replace(commands[0]))
+	load := f.startPayments(1)
+	f.run("mygame queue partitions 4 -why test")
+	backup := load.backUp(func() { f.run(local.Replace(commands[0])) })
+	load.abandon()
 	require.EqualValues(t, 2, earn("ann"))
 	require.EqualValues(t, 1, earn("bob"))
 
@@ -82,6 +85,7 @@ func testRestore(t *testing.T, heading, db, restored string, local *strings.Repl
 	require.EqualValues(t, 2, earn("ann"), "the backup has 1 gold")
 	require.EqualValues(t, 1, earn("bob"), "the backup has no such player")
 	require.Contains(t, f.run("mygame actor player/ann"), "Gold")
+	backup.requireRestored()
 }
 
 // TestMachine types the commands of operate/systemd.md that follow the installation, and the first ones for an incident.
@@ -101,9 +105,13 @@ func TestMachine(t *testing.T) {
 	f.Up("n1")
 	require.Contains(t, follow("operate/systemd.md", "Check the server"), "uptime")
 	require.EqualValues(t, 1, earn())
-	follow("operate/systemd.md", "Back up")
+	load := f.startPayments(1)
+	f.run("mygame queue partitions 4 -why test")
+	backup := load.backUp(func() { follow("operate/systemd.md", "Back up") })
+	load.abandon()
 	require.EqualValues(t, 2, earn())
 	follow("operate/systemd.md", "Restore")
 	require.EqualValues(t, 2, earn(), "the backup has 1 gold")
+	backup.requireRestored()
 	f.run("mygame faults\nmygame calls\nmygame unsaved\nmygame restart player/ann -why test")
 }

@@ -6,7 +6,6 @@ package main
 
 import (
 	"encoding/json"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -31,7 +30,7 @@ func (f *fleet) healthOf(name string) (h troupe.Health) {
 }
 
 // expire lets the certificates of running nodes expire, and waits until the nodes have stopped
-// serving players and the queue.
+// serving players.
 func (f *fleet) expire(names ...string) {
 	f.t.Helper()
 	cert, err := os.ReadFile(filepath.Join(f.Dir, "ca", "ca.pem"))
@@ -49,15 +48,10 @@ func (f *fleet) expire(names ...string) {
 	for _, name := range names {
 		require.Eventually(f.t, func() bool {
 			h := f.healthOf(name)
-			return time.Now().After(h.CertificateEnds) && !h.Ready && !h.Quorum && h.Lease == "fenced" && !f.servesQueue(name)
+			return time.Now().After(h.CertificateEnds) && !h.Ready && !h.Quorum && h.Lease == "fenced"
 		}, patience, 200*time.Millisecond, "%s still serves", name)
 		f.t.Log(name, "has stopped serving within", time.Since(f.healthOf(name).CertificateEnds))
 	}
-}
-
-func (f *fleet) servesQueue(name string) bool {
-	conn, err := net.Dial("tcp", f.Addr(name, proctest.QueueRoutePort))
-	return err == nil && conn.Close() == nil
 }
 
 // requireOneCluster waits until all nodes are ready, and agree on the leader and the number of members.
@@ -80,7 +74,6 @@ func TestExpiredCertificates(t *testing.T) {
 	f.refused("mygame voters add n4 -why test", "lacks the role voter")
 	addr := f.healthOf("n1").Leader
 	leader := f.Names[slices.IndexFunc(f.Names, func(name string) bool { return addr == f.Addr(name, proctest.NodePort) })]
-	require.Eventually(t, func() bool { return f.servesQueue(leader) }, patience, 200*time.Millisecond)
 	require.NotContains(t, f.Log(leader), "DO NOT USE IN PRODUCTION")
 
 	f.expire(leader, "n4")

@@ -115,7 +115,7 @@ func (f *clockFleet) renewReminders() (waiting int) {
 func TestWrongClockOfAVoter(t *testing.T) {
 	f := startClockFleet(t, "n1", "n2", "n3")
 	f.renewReminders()
-	for _, name := range f.Names { // one of them reads the queue
+	for _, name := range f.Names { // one of them runs the queue
 		f.setClock(clockError, name)
 		f.requireNothingLost()
 		require.Equal(t, len(f.players.players), f.renewReminders())

@@ -188,7 +188,7 @@ func TestKubernetes(t *testing.T) {
 	f.awaitQueue()
 
 	// Another voter survives, and the operator repeats a script that has stopped after the command.
-	f.run("kubectl exec game-2 -- mygame check-restart") // its queue server has caught up
+	f.run("kubectl exec game-2 -- mygame check-restart")
 	f.loseDisk("game-0", "game-1")
 	script := strings.Replace(blocks(t, "operate/kubernetes.md", "The quorum is lost")[0], "survivor=0", "survivor=2", 1)
 	interrupted, _, _ := strings.Cut(script, "kubectl logs")
@@ -200,7 +200,7 @@ func TestKubernetes(t *testing.T) {
 	f.awaitQueue()
 }
 
-// TestRecoveringOnNewMachines: the lost voters do not come back, and neither do their queue servers.
+// TestRecoveringOnNewMachines: the lost voters do not come back.
 func TestRecoveringOnNewMachines(t *testing.T) {
 	t.Parallel()
 	f, players := startGame(t, "n1", "n2", "n3", "n4", "n5")
@@ -217,9 +217,6 @@ systemctl start mygame # on n5`)
 	t.Log("calls that failed without a quorum:", players.settle() != nil)
 	f.awaitQueue()
 
-	require.Contains(t, f.run("mygame errors"), "may be lost")
-
-	// The queue's servers were on n1, n4 and n5, of which none remains.
 	f.loseDisk(f.Names...)
 	f.run(`mygame adopt $FLAGS -yes # on n2
 systemctl start mygame # on n2

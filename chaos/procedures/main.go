@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/chaos/letters"
 	"github.com/troupe-go/troupe/console"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/mq"
@@ -26,8 +27,8 @@ import (
 func main() {
 	server.Main(server.Config{
 		Name:      "mygame",
-		Kinds:     []troupe.Kind{troupe.Virtual[Player]("player")},
-		Documents: []*orm.Type{orm.Document[playerData]("player")},
+		Kinds:     append(letters.Kinds(time.Minute), troupe.Virtual[Player]("player")),
+		Documents: append(letters.Documents(), orm.Document[playerData]("player")),
 		Cluster:   troupe.ClusterConfig{Ballast: -1, LowDisk: -1},
 		Parts: append([]server.Part{
 			gate.Part(gate.PartConfig{Authenticate: func(_ context.Context, r *http.Request) (gate.Identity, error) {
@@ -38,6 +39,8 @@ func main() {
 			sqlite.Part(sqlite.Options{}),
 			mq.Part(mq.Config{Tries: 1}),
 			console.Part(console.Config{}),
+			server.Route("POST /pay/{order}", http.HandlerFunc(servePay)),
+			server.Route("GET /books", http.HandlerFunc(serveBooks)),
 		}, clockParts()...),
 	})
 }
