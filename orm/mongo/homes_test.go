@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 )
@@ -39,7 +40,8 @@ func TestHomesOfTheLibrarysRows(t *testing.T) {
 	// The rows of these tables are spread by their keys.
 	spread := []string{"troupe_account_claim", "gate_keys"}
 	account := fmt.Sprint(game.Account)
-	want := []string{libraryHome, account, "@" + game.Match, boardKind + "/@" + game.Board}
+	const secondPartition = private.QueueLogTable + "/1"
+	want := []string{libraryHome, secondPartition, account, "@" + game.Match, boardKind + "/@" + game.Board}
 	var found []string
 	for table, rows := range game.Rows {
 		if slices.Contains(spread, table) {
@@ -52,7 +54,11 @@ func TestHomesOfTheLibrarysRows(t *testing.T) {
 				assert.Contains(t, want, home, "the home of %q in %s", row.Key, table)
 				found = append(found, home)
 			}
-			if table == searchTable && strings.HasPrefix(row.Key, "4new ") {
+			if table == private.QueueLogTable && strings.HasPrefix(row.Key, "01/") {
+				assert.Equal(t, secondPartition, home, "one commit changes several rows of a partition")
+			} else if table == private.QueueLogTable || table == private.QueueItemsTable {
+				assert.Equal(t, libraryHome, home, "with one partition, the queue needs only the library's shard for %q", row.Key)
+			} else if table == searchTable && strings.HasPrefix(row.Key, "4new ") {
 				assert.Equal(t, libraryHome, home, "one commit changes several rows of the list of the newest accounts")
 			} else if strings.Contains(row.Key, account) {
 				assert.Equal(t, account, home, "%q in %s belongs to the account", row.Key, table)

@@ -24,6 +24,7 @@ import (
 	"github.com/troupe-go/troupe/mq"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
+	"github.com/troupe-go/troupe/wire"
 )
 
 // levels is a family, because the names of its boards can have slashes.
@@ -104,6 +105,16 @@ func (p *player) Play(ctx context.Context) error {
 	return p.seeker.Search(ctx, "solo", 0)
 }
 
+// greet is a durable message. The queue gives its ID a row, whether or not the player has such a handler.
+var greet = &troupe.Method[wire.Empty, wire.Empty]{
+	MethodInfo: troupe.MethodInfo{Name: "Greet", Number: 1, Durable: true},
+	AppendArgs: wire.AppendEmpty, ParseArgs: wire.ParseEmpty, AppendReply: wire.AppendEmpty, ParseReply: wire.ParseEmpty,
+}
+
+func sendFromOutside(ctx context.Context, queue *mq.Queue, node *troupe.Node, to troupe.Ref) error {
+	return troupe.PostDurable(troupe.HandleOf(node, to).With(queue.As(ctx, "shop", "order")), greet, time.Time{}, wire.Empty{})
+}
+
 func main() {
 	if err := run(); err != nil {
 		fmt.Fprintln(os.Stderr, "libraryrows:", err)
@@ -151,7 +162,7 @@ func assembly(dir string, store orm.Store, matches chan<- string) server.Config 
 		Parts: []server.Part{
 			gate.Part(gate.PartConfig{}),
 			account.Part(account.Config{}),
-			mq.Part(mq.Config{MaxBytes: 16 << 20}),
+			mq.Part(mq.Config{}),
 			leaderboard.Part(leaderboard.Config{Families: map[leaderboard.Family]leaderboard.Rules{levels: {Scoring: leaderboard.Sum}}}),
 			matchmaking.Part(matchmaking.Config[int]{Rule: matchmaking.ByRating[int](nil, matchmaking.RatingRule{Size: 1}), Begin: begin}),
 		},
@@ -176,7 +187,7 @@ func play(ctx context.Context, s *server.Server, matches <-chan string) (report,
 		}
 	}
 	queue, _ := server.Shared[*mq.Queue](s)
-	if err := errors.Join(queue.Wait(ctx), queue.RaisePartitions(ctx, 2), node.Call(ctx, ann, "Play", nil)); err != nil {
+	if err := errors.Join(queue.Wait(ctx), queue.RaisePartitions(ctx, 2), sendFromOutside(ctx, queue, node, ann), node.Call(ctx, ann, "Play", nil)); err != nil {
 		return report{}, err
 	}
 	select {

@@ -77,6 +77,8 @@ func TestFailedExportKeepsTheLastBackup(t *testing.T) {
 func TestBackupAndRestore(t *testing.T) {
 	m := startGame(t, mongotest.Config{Shards: 2}).startMarket()
 	before := m.committed.Load()
+	m.raisePartitions(4)
+	each(t, m.purses, m.call(give))
 	readsAll := func(o operation) bool {
 		isUnfiltered := o.row() == "" && o.find(tablePattern) == ""
 		return !o.isWrite && isUnfiltered && o.examined > 0
@@ -108,6 +110,8 @@ func TestBackupAndRestore(t *testing.T) {
 	}
 	m.startServer()
 	each(t, m.purses, m.call(walk))
+	each(t, m.purses, m.call(give))
+	m.awaitGifts(m.purses, 2)
 	require.Equal(t, schema, m.schema())
 }
 

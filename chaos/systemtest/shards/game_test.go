@@ -9,6 +9,8 @@ import (
 	"log/slog"
 	"net/http"
 	"slices"
+	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -37,6 +39,7 @@ import (
 type purseData struct {
 	Gold   int64 `orm:"history"`
 	Steps  int64
+	Gifts  int64
 	Trades []int
 	Outbox orm.Outbox
 }
@@ -68,6 +71,9 @@ var (
 	remind = purseMethod(troupe.MethodInfo{Name: "Remind", Number: 3, Durable: true}, (*purse).Remind)
 	earn   = purseMethod(troupe.MethodInfo{Name: "Earn", Number: 4}, (*purse).Earn)
 	look   = purseMethod(troupe.MethodInfo{Name: "Look", Number: 5}, (*purse).Look)
+	give   = purseMethod(troupe.MethodInfo{Name: "Give", Number: 6}, (*purse).Give)
+	take   = purseMethod(troupe.MethodInfo{Name: "Take", Number: 7, Durable: true}, (*purse).Take)
+	flush  = purseMethod(troupe.MethodInfo{Name: "Flush", Number: 8}, (*purse).Flush)
 )
 
 type plainMethod = troupe.Method[wire.Empty, wire.Empty]
@@ -81,7 +87,7 @@ func purseMethod(info troupe.MethodInfo, handle func(*purse, context.Context) er
 }
 
 func (*purse) TroupeMethods() []troupe.AnyMethod {
-	return []troupe.AnyMethod{book, walk, remind, earn, look}
+	return []troupe.AnyMethod{book, walk, remind, earn, look, give, take, flush}
 }
 
 func (p *purse) OnActivate(ctx context.Context) error { return p.doc.Load(ctx, p) }
@@ -108,6 +114,8 @@ func (p *purse) Walk(ctx context.Context) error {
 	return p.doc.Save(ctx)
 }
 
+func (p *purse) Flush(ctx context.Context) error { return p.doc.Save(ctx) }
+
 // reminderDelay is longer than any test.
 const reminderDelay = time.Hour
 
@@ -118,6 +126,38 @@ func (p *purse) Earn(ctx context.Context) error {
 		return err
 	}
 	return p.doc.Save(ctx)
+}
+
+// friendOf returns the purse that gets the gifts of another.
+func friendOf(ref troupe.Ref) troupe.Ref { return troupe.ID("purse", ref.ID+purseCount) }
+
+// isFriend reports whether a row is that of a result of friendOf.
+func isFriend(row orm.Row) bool {
+	id, err := strconv.Atoi(strings.TrimPrefix(row.Key, "purse/"))
+	return err == nil && id > purseCount
+}
+
+// Give sends a durable message to the purse's friend.
+func (p *purse) Give(ctx context.Context) error {
+	if err := troupe.PostDurable(troupe.HandleOf(p, friendOf(p.Ref())), take, time.Time{}, wire.Empty{}); err != nil {
+		return err
+	}
+	return p.doc.Save(ctx)
+}
+
+// Take counts the message of Give.
+func (p *purse) Take(context.Context) error {
+	p.doc.Data.Gifts++
+	giftsTaken(p.Node()).Add(1)
+	return nil
+}
+
+// gifts counts the calls of Take on a node, so that a test can wait for them without a query.
+type gifts struct{ atomic.Int64 }
+
+func giftsTaken(n *troupe.Node) *gifts {
+	taken, _ := troupe.Service[*gifts](n)
+	return taken
 }
 
 // assembly is a game with accounts, matchmaking, rooms, a leaderboard and history.
@@ -132,7 +172,7 @@ func assembly() server.Config {
 		Documents: append(roomgame.ArenaDocuments(), orm.Document[purseData]("purse")),
 		Parts: []server.Part{
 			mongo.Part(mongo.Options{}),
-			mq.Part(mq.Config{RoutePort: 1, ClientPort: 2}),
+			mq.Part(mq.Config{}),
 			gate.Part(gate.PartConfig{}),
 			account.Part(account.Config{Signups: -1}),
 			room.Part(room.Config{PublicRooms: true}),
@@ -163,7 +203,7 @@ const (
 
 // startGame starts a cluster with one node.
 func startGame(t *testing.T, shards mongotest.Config) *game {
-	return deploy(t, shards, []troupe.Server{{Name: "n1", Addr: proctest.Addr(proctest.ReservePorts(t, 3))}})
+	return deploy(t, shards, []troupe.Server{{Name: "n1", Addr: proctest.Addr(proctest.ReservePorts(t, 1))}})
 }
 
 // deploy starts a standalone server if peers is nil.
@@ -185,6 +225,7 @@ func (g *game) startServer() {
 	var err error
 	g.Server, err = server.New(t.Context(), cfg)
 	require.NoError(t, err)
+	troupe.Provide(g.Node(), new(gifts))
 	require.NoError(t, g.Start(t.Context()))
 	t.Cleanup(g.stopServer)
 }
@@ -291,8 +332,9 @@ func (g *game) checkGold(all []troupe.Ref, earned int) {
 // stored returns the gold of the count purses in the database, and how many purses have each trade.
 func (g *game) stored(count int) (gold int64, booked []int) {
 	table := &orm.Table{Name: "purse"}
-	rows, err := open(g.t, g.url).Find(g.t.Context(), table, orm.Query{Limit: 2 * count})
+	rows, err := open(g.t, g.url).Find(g.t.Context(), table, orm.Query{Limit: 4 * count})
 	require.NoError(g.t, err)
+	rows = slices.DeleteFunc(rows, isFriend)
 	require.Len(g.t, rows, count)
 	booked = make([]int, len(g.trades))
 	for _, row := range rows {

@@ -103,8 +103,7 @@ func (g *game) playDuringOutage(shard mongotest.ReplicaSet, all []troupe.Ref, gu
 	each(t, healthyHosts, (*guest).awaitTwoTurns)
 	t.Logf("%d rounds in %v without %s", rounds, time.Since(began).Round(time.Second), shard.Name)
 	g.await("the reminders of the other shard", func() bool {
-		everyActor := func(troupe.Ref) bool { return true }
-		due, err := private.Of(g.DB()).DueAmong(t.Context(), time.Now().Add(reminderDelay), 2*len(all), everyActor)
+		due, err := g.DB().Due(private.AllowPartial(t.Context()), time.Now().Add(reminderDelay), 2*len(all))
 		return err == nil && len(due) == len(healthy)
 	})
 	o.end()
