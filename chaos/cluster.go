@@ -77,15 +77,13 @@ func (c *cluster) ip(i int) string { return testbed.NodeIP(c.host(i)) }
 
 func (c *cluster) http(i int) string { return fmt.Sprintf("%s:%d", c.ip(i), 18100+c.host(i)) }
 func (c *cluster) gate(i int) string { return fmt.Sprintf("%s:%d", c.ip(i), 18400+c.host(i)) }
-
-// peer leaves room for the ports of the queue, at the offsets 100 and 200.
 func (c *cluster) peer(i int) string { return fmt.Sprintf("%s:%d", c.ip(i), 18500+c.host(i)) }
 
 // start makes the disks, the certificates and all processes, and waits until every node is ready.
 // With -letters, it starts only the first node; see grow.
 func (c *cluster) start(ctx context.Context) error {
 	for i := 0; i < nodes && c.o.namespaces; i++ {
-		if err := errors.Join(c.disk(i).Create(ctx, c.diskBytes()), c.issue(i)); err != nil {
+		if err := errors.Join(c.disk(i).Create(ctx, diskBytes), c.issue(i)); err != nil {
 			return err
 		}
 	}
@@ -140,7 +138,7 @@ func (c *cluster) args(i int) []string {
 		"-mode", "node", "-name", c.names[i], "-dir", c.dir, "-data", c.data(i), "-record", filepath.Join(c.dir, "handlers."+name(i)),
 		"-listen", c.peer(i), "-http", c.http(i), "-gate", c.gate(i), "-db", c.dbURL(), "-voters", strings.Join(list, ","), fmt.Sprintf("-voter=%v", i < voters),
 		fmt.Sprintf("-late=%v", c.late[i]), fmt.Sprintf("-dev=%v", !c.o.namespaces), "-ttl", c.o.ttl.String(),
-		fmt.Sprintf("-letters=%v", c.o.letters), fmt.Sprintf("-sync-later=%v", c.o.syncLater),
+		fmt.Sprintf("-letters=%v", c.o.letters),
 	}
 }
 

@@ -45,7 +45,7 @@ func TestCrashIsNoticed(t *testing.T) {
 }
 
 func TestUnknownFaults(t *testing.T) {
-	for list, want := range map[string]bool{"all": false, "kill,isolate,power-cut": false, "": true, "kill,isolated": true, "wipe-queue": true} {
+	for list, want := range map[string]bool{"all": false, "kill,isolate,power-cut": false, "": true, "kill,isolated": true} {
 		_, unknown := options{faults: strings.Split(list, ",")}.unknownFault()
 		require.Equal(t, want, unknown, list)
 	}

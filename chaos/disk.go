@@ -18,12 +18,7 @@ import (
 )
 
 // diskBytes is the size of every node's own file system.
-func (c *cluster) diskBytes() int64 {
-	if c.o.letters {
-		return 1 << 30 // the queue uses up to 3/8 of it
-	}
-	return 64 << 20
-}
+const diskBytes = 64 << 20
 
 // logFile finds the node's raft log.
 func (c *cluster) logFile(i int) (string, error) {
@@ -145,6 +140,17 @@ func (c *cluster) powerCut(ctx context.Context, list []int) error {
 		}
 	}
 	return nil
+}
+
+// powerCutAll is powerCut for all nodes. With -letters the database, which has the queue, crashes at the same time.
+func (w *workload) powerCutAll(ctx context.Context, all []int) error {
+	if !w.o.letters {
+		return w.c.powerCut(ctx, all)
+	}
+	w.collect()
+	w.c.signalDB(syscall.SIGKILL)
+	<-w.c.db.Done()
+	return errors.Join(w.c.powerCut(ctx, all), w.c.startDB(ctx))
 }
 
 // fillDisk is F8: nothing fits for a while, then there is room again.

@@ -23,7 +23,7 @@ func (w *workload) inject(f *fault, i int, rng *rand.Rand) {
 		if rng.IntN(2) == 0 {
 			i = w.leader(i)
 		}
-	case "truncate-log", "flip-log", "replace-voter", "wipe-queue":
+	case "truncate-log", "flip-log", "replace-voter":
 		i = rng.IntN(voters)
 	case "wipe-worker":
 		i = voters + rng.IntN(nodes-voters)
@@ -38,8 +38,6 @@ func (w *workload) inject(f *fault, i int, rng *rand.Rand) {
 		w.tormentDB(f.Class, rng)
 	case slices.Contains(diskFaults, f.Class):
 		w.disk(i, f.Class)
-	case f.Class == "wipe-queue":
-		w.violate(w.c.wipeQueue(i))
 	case f.Class == "lose-quorum":
 		f.Nodes = nil
 		w.violate(w.loseQuorum(context.Background(), rng))
@@ -47,7 +45,7 @@ func (w *workload) inject(f *fault, i int, rng *rand.Rand) {
 		w.violate(w.c.powerCut(context.Background(), f.Nodes))
 	case f.Class == "power-cut-all":
 		f.Nodes = []int{0, 1, 2, 3, 4}
-		w.violate(w.c.powerCut(context.Background(), f.Nodes))
+		w.violate(w.powerCutAll(context.Background(), f.Nodes))
 	case slices.Contains(processFaults, f.Class):
 		w.process(i, f, rng)
 	default:

@@ -9,12 +9,8 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
-	"os"
-	"path/filepath"
-	"slices"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/troupe-go/troupe/chaos/letters"
@@ -31,8 +27,8 @@ const (
 	clerkPause     = 20 * time.Millisecond // the mean
 	// growAfter is the time for which the cluster has only one node.
 	growAfter = 3 * time.Second
-	// catchUpFor bounds the time after a fault until all servers of the queue have all messages.
-	catchUpFor = 2 * time.Minute
+	// growFor bounds the payments that begin while the cluster grows.
+	growFor = 4 * time.Minute
 )
 
 // LetterCounts are the results of the durable messages.
@@ -83,14 +79,14 @@ func (w *workload) pay(ctx context.Context, rng *rand.Rand, order letters.Order)
 	return nil
 }
 
-// grow starts the other nodes beside the first one during payments, so one server of the queue becomes three.
+// grow starts the other nodes beside the first one during payments.
 func (w *workload) grow(ctx context.Context) error {
 	for i := 1; i < nodes; i++ {
 		w.leaving[i].Store(true)
 		defer w.leaving[i].Store(false)
 	}
 	work, stop := context.WithCancel(ctx)
-	last, finish := context.WithTimeout(ctx, 2*catchUpFor)
+	last, finish := context.WithTimeout(ctx, growFor)
 	defer finish()
 	var paying sync.WaitGroup
 	defer paying.Wait()
@@ -100,48 +96,7 @@ func (w *workload) grow(ctx context.Context) error {
 	for i := range nodes {
 		w.c.late[i] = true
 	}
-	if err := w.c.startNodes(ctx, 1, nodes); err != nil {
-		return err
-	}
-	return w.c.awaitQueue(ctx, "the start of the other voters")
-}
-
-// wipeQueue kills a voter, and deletes the files of its queue server.
-func (c *cluster) wipeQueue(i int) error {
-	<-c.signal(i, syscall.SIGKILL).Done()
-	return os.RemoveAll(filepath.Join(c.data(i), "queue"))
-}
-
-// awaitQueue waits until all servers of the queue have all messages. The next fault must wait for that,
-// because the queue does not survive the loss of two disks.
-func (c *cluster) awaitQueue(ctx context.Context, after string) error {
-	for begin := time.Now(); ; testbed.Pause(ctx, 200*time.Millisecond) {
-		err := c.checkQueue(ctx)
-		if err == nil {
-			return nil
-		}
-		if ctx.Err() != nil || time.Since(begin) > catchUpFor {
-			return fmt.Errorf("I13: the queue has not caught up after %s: %w", after, err)
-		}
-	}
-}
-
-func (c *cluster) checkQueue(ctx context.Context) error {
-	type server struct {
-		Name    string
-		Current bool
-	}
-	for i := range voters {
-		c.revive(ctx, i)
-		var servers []server
-		if err := proctest.RequestJSON(ctx, http.MethodGet, c.http(i)+"/queue-servers", &servers); err != nil {
-			return err
-		}
-		if len(servers) != voters || slices.ContainsFunc(servers, func(s server) bool { return !s.Current }) {
-			return fmt.Errorf("%s reports the servers %+v", name(i), servers)
-		}
-	}
-	return nil
+	return w.c.startNodes(ctx, 1, nodes)
 }
 
 // verifyLetters waits until all messages have taken effect, and audits the books.

@@ -44,7 +44,6 @@ func main() {
 	flag.StringVar(&o.db, "db", "bolt", "bolt: the embedded store in a process of its own; postgres: a PostgreSQL server of the run's own")
 	flag.StringVar(&o.breaks, "break", "", "leave a rule out, to see that the run notices: groups, shards, requests, transactions or recovery")
 	flag.BoolVar(&o.letters, "letters", false, "add the queue, and payments by durable messages; implies -db postgres, and has its own classes of faults")
-	flag.BoolVar(&o.syncLater, "sync-later", false, "with -letters: the queue acknowledges messages before they are on disk")
 	flag.Parse()
 	if o.letters {
 		o.db = "postgres"
@@ -98,17 +97,17 @@ func main() {
 
 // options are the command line.
 type options struct {
-	duration, every    time.Duration
-	ttl                time.Duration
-	faults             []string
-	seed               uint64
-	rate, pairs        int
-	json               bool
-	report, db         string
-	breaks             string
-	namespaces         bool
-	keep, explain      bool
-	letters, syncLater bool
+	duration, every time.Duration
+	ttl             time.Duration
+	faults          []string
+	seed            uint64
+	rate, pairs     int
+	json            bool
+	report, db      string
+	breaks          string
+	namespaces      bool
+	keep, explain   bool
+	letters         bool
 }
 
 // run is one run: build, start, torment, check, report.

@@ -43,7 +43,7 @@ var (
 	// letterFaults are the classes of a run with -letters. None of them may lose a durable message.
 	letterFaults = []string{
 		"kill", "kill-leader", "kill-all", "stop-three-ttl", "isolate", "one-way-out", "one-way-in",
-		"drain", "replace-voter", "wipe-queue", "power-cut", "power-cut-all",
+		"drain", "replace-voter", "stop-db", "kill-db", "no-db", "power-cut", "power-cut-all",
 	}
 	// pairable are classes of which two may be injected at the same time,
 	// whatever nodes they hit.
@@ -88,9 +88,6 @@ func (o options) unknownFault() (class string, unknown bool) {
 // possible is what can be injected here.
 func (o options) possible() []string {
 	list := slices.Clone(processFaults)
-	if o.letters {
-		list = append(list, "wipe-queue")
-	}
 	if !o.namespaces {
 		return list
 	}
@@ -191,9 +188,6 @@ func (w *workload) injectAll(ctx context.Context, list []*fault, rng *rand.Rand)
 		w.c.revive(ctx, j)
 	}
 	w.recover(context.WithoutCancel(ctx), what)
-	if w.o.letters {
-		w.violate(w.c.awaitQueue(context.WithoutCancel(ctx), what))
-	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, f := range list {

@@ -108,7 +108,7 @@ func startRelease(t *testing.T, program, database string, names ...string) *upgr
 	return u
 }
 
-// up starts nodes, and waits until their queue servers have caught up.
+// up starts nodes, and waits until the cluster can lose one of them.
 func (u *upgrade) up(names ...string) {
 	u.nodes.Up(names...)
 	u.nodes.Run(u.serving.Name, "check-restart")

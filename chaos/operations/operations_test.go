@@ -116,7 +116,7 @@ func TestVoters(t *testing.T) {
 	f.Up("n5")
 	f.expect("", 1)
 	f.waitPlaying("n1", "n2", "n4", "n5")
-	f.until(func(c *assert.CollectT) { // the queue moves to n5, and logs that
+	f.until(func(c *assert.CollectT) { // the warnings about the changes end
 		f.takeLog()
 		time.Sleep(10 * time.Second)
 		assert.Empty(c, warnings(f.takeLog()))

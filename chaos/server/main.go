@@ -31,7 +31,6 @@ func main() {
 	flag.BoolVar(&o.dev, "dev", false, "plaintext on loopback")
 	flag.BoolVar(&o.second, "second", false, "be a second process with the same identity, on other addresses")
 	flag.BoolVar(&o.letters, "letters", false, "run the queue and the actors of package letters")
-	flag.BoolVar(&o.syncLater, "sync-later", false, "set mq.Config.SyncLater")
 	flag.DurationVar(&o.ttl, "ttl", 2*time.Second, "session lease")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
@@ -50,6 +49,6 @@ func main() {
 // options are the command line.
 type options struct {
 	name, dir, data, record, listen, http, gate, db, voters string
-	voter, late, dev, second, letters, syncLater            bool
+	voter, late, dev, second, letters                       bool
 	ttl                                                     time.Duration
 }

@@ -20,7 +20,6 @@ import (
 	"github.com/troupe-go/troupe/chaos/letters"
 	"github.com/troupe-go/troupe/console"
 	"github.com/troupe-go/troupe/gate"
-	"github.com/troupe-go/troupe/mq"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/postgres"
 	"github.com/troupe-go/troupe/transport"
@@ -79,7 +78,7 @@ func runNode(ctx context.Context, o options) error {
 	mux := http.NewServeMux()
 	stopQueue := func(context.Context) error { return nil }
 	if o.letters {
-		queue, err := joinQueue(n, mux, o, cc.Credentials)
+		queue, err := joinQueue(n, mux)
 		if err != nil {
 			return err
 		}
@@ -136,7 +135,7 @@ const dbLimit = 20 * time.Second
 func openDB(ctx context.Context, o options, log *slog.Logger, r *record) (*orm.DB, error) {
 	cfg := orm.Config{Types: documents(), Logger: log, SaveTimeout: 3 * time.Second}
 	if o.letters {
-		cfg.Types = slices.Concat(cfg.Types, mq.Documents(), letters.Documents())
+		cfg.Types = slices.Concat(cfg.Types, letters.Documents())
 	}
 	if !isPostgres(o.db) {
 		return orm.Open(ctx, &remoteDB{url: "http://" + o.db, record: r}, cfg)

@@ -6,21 +6,19 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
-	"path/filepath"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/chaos/letters"
 	"github.com/troupe-go/troupe/mq"
 	"github.com/troupe-go/troupe/orm"
-	"github.com/troupe-go/troupe/transport"
 )
 
 // joinQueue adds the queue, the actors of package letters and their routes to a node that has not started.
-func joinQueue(n *troupe.Node, mux *http.ServeMux, o options, credentials *transport.Credentials) (*mq.Queue, error) {
+func joinQueue(n *troupe.Node, mux *http.ServeMux) (*mq.Queue, error) {
 	if err := n.Register(letters.Kinds(idle)...); err != nil {
 		return nil, err
 	}
-	queue, err := mq.Join(n, mq.Config{DataDir: filepath.Join(o.data, "queue"), Credentials: credentials, SyncLater: o.syncLater})
+	queue, err := mq.Join(n, mq.Config{})
 	if err != nil {
 		return nil, err
 	}
@@ -38,10 +36,6 @@ func joinQueue(n *troupe.Node, mux *http.ServeMux, o options, credentials *trans
 		db, _ := troupe.Service[*orm.DB](n)
 		books, err := letters.ReadBooks(r.Context(), db)
 		reply(w, books, err)
-	})
-	mux.HandleFunc("GET /queue-servers", func(w http.ResponseWriter, r *http.Request) {
-		servers, err := queue.Servers(r.Context())
-		reply(w, servers, err)
 	})
 	return queue, nil
 }

@@ -6,11 +6,9 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"io/fs"
 	"log/slog"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -47,20 +45,6 @@ func need(t *testing.T, what string, have bool) {
 	require.True(t, have, "the test needs %s", what)
 }
 
-func filesIn(t *testing.T, dir string) string {
-	t.Helper()
-	var all strings.Builder
-	require.NoError(t, filepath.WalkDir(dir, func(name string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() {
-			return err
-		}
-		data, err := os.ReadFile(name)
-		all.Write(data)
-		return err
-	}))
-	return all.String()
-}
-
 func psql(t *testing.T, url, sql string) string {
 	t.Helper()
 	return command(t, sql, "psql", "-qAt", "-v", "ON_ERROR_STOP=1", url)
@@ -78,24 +62,22 @@ func newDatabase(t *testing.T) string {
 	return address[:strings.LastIndex(address, "/")+1] + name + "?" + query
 }
 
-// TestDumpAfterDeletion searches a dump of PostgreSQL and the queue's files, also after a restore.
+// TestDumpAfterDeletion searches a dump of PostgreSQL and the log, also after a restore.
 func TestDumpAfterDeletion(t *testing.T) {
 	database, dir := newDatabase(t), t.TempDir()
 	run := func() *game {
 		return start(t, account.Config{Grace: time.Second}, func(cfg *server.Config) {
 			cfg.Database, cfg.DataDir = database, dir
 			cfg.Admin.Audit = skipEdits(cfg.Node.Logger)
-			cfg.Parts = append(cfg.Parts, postgres.Part(postgres.Options{}), mq.Part(mq.Config{MaxBytes: 64 << 20}), history.Part(history.Config{}), console.Part(console.Config{}))
+			cfg.Parts = append(cfg.Parts, postgres.Part(postgres.Options{}), mq.Part(mq.Config{}), history.Part(history.Config{}), console.Part(console.Config{}))
 		})
 	}
 	dump := func() string { return strings.ToLower(command(t, "", "pg_dump", "--clean", database)) }
 	erased := func(g *game) {
 		until(t, "the erasure", func() bool { return g.admin("GET", "accounts/erased", nil) != "[]" })
 		g.stop()
-		queue := filesIn(t, filepath.Join(dir, "queue"))
-		require.True(t, strings.Contains(queue, "long long end"), "the search sees messages")
 		require.Contains(t, dump(), "bystander")
-		for where, text := range map[string]string{"database": dump(), "queue": queue, "log": g.out.String()} {
+		for where, text := range map[string]string{"database": dump(), "log": g.out.String()} {
 			for _, personal := range []string{"zebulon", "quagga", "mail.test"} {
 				require.False(t, strings.Contains(strings.ToLower(text), personal), "the %s has %q", where, personal)
 			}
@@ -107,7 +89,6 @@ func TestDumpAfterDeletion(t *testing.T) {
 	id := g.do(device, "register", request{Name: "Zebulon", Email: "quagga@mail.test", Password: password}).ID
 	g.introduce(id)
 	g.introduce(g.do(g.device(), "register", request{Name: "Bystander", Password: password}).ID)
-	until(t, "the queue", func() bool { return strings.Contains(filesIn(t, filepath.Join(dir, "queue")), "long long end") })
 	require.GreaterOrEqual(t, strings.Count(dump(), "zebulon"), 3, "the account, the player and the history")
 	edit := fields{"ref": fmt.Sprint("player/", id), "field": "Name", "old": "Zebulon", "new": "Zebulon II"}
 	require.Equal(t, "{}", g.admin("POST", "api/edit", edit), "puts the name into the audit table")

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -15,7 +14,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/nats-io/nats-server/v2/server/ats"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
@@ -43,16 +41,7 @@ const (
 
 // TestIdleBudget counts the database requests of a standalone server that has all parts and no players.
 func TestIdleBudget(t *testing.T) {
-	ats.Register() // this goroutine of the NATS server must not run in virtual time
-	defer ats.Unregister()
-	emptyPools := func() { // NATS pools timers for the whole process
-		runtime.GC()
-		runtime.GC()
-	}
-	emptyPools()
-	defer emptyPools()
 	synctest.Test(t, func(t *testing.T) {
-		defer time.Sleep(10 * time.Minute) // the last timers of the queue's server
 		store := &countingStore{Shared: storetest.New(), requests: map[string]int{}}
 		s, err := server.New(t.Context(), idleConfig(t, store))
 		require.NoError(t, err)
@@ -103,7 +92,7 @@ func idleConfig(t *testing.T, store orm.Store) server.Config {
 			gate.Part(gate.PartConfig{}),
 			account.Part(account.Config{}),
 			console.Part(console.Config{}),
-			mq.Part(mq.Config{MaxBytes: 64 << 20}),
+			mq.Part(mq.Config{}),
 			history.Part(history.Config{Keep: 30 * 24 * time.Hour}),
 			jobs.Part(jobs.Config{}),
 			leaderboard.Part(leaderboard.Config{Boards: map[leaderboard.Board]leaderboard.Rules{"weekly": {Reset: "0 0 * * MON"}}}),

@@ -7,7 +7,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -62,7 +65,7 @@ func TestSecretsAppearInNoOutput(t *testing.T) {
 	}, func(cfg *server.Config) {
 		cfg.Store, cfg.DataDir, cfg.Node.Tracer = store, dir, tracer{spans}
 		cfg.Node.DeadLetter = func(d troupe.DeadLetter) { fmt.Fprintf(spans, "dead letter %+v\n", d) }
-		cfg.Parts = append(cfg.Parts, console.Part(console.Config{}), mq.Part(mq.Config{MaxBytes: 64 << 20}), history.Part(history.Config{}))
+		cfg.Parts = append(cfg.Parts, console.Part(console.Config{}), mq.Part(mq.Config{}), history.Part(history.Config{}))
 	})
 	g.Admin().Mount("live", live.Handler(g.Node()))
 	ctx, began, device, secrets := t.Context(), time.Now().Add(-time.Minute), g.device(), []string{marker, "$argon2"}
@@ -152,4 +155,18 @@ func TestSecretsAppearInNoOutput(t *testing.T) {
 	for _, secret := range []string{marker, device.Token[17:], reset[17:]} {
 		require.NotContains(t, fmt.Sprint(store.Documents("troupe_account"), store.Documents("troupe_account_claim")), secret)
 	}
+}
+
+func filesIn(t *testing.T, dir string) string {
+	t.Helper()
+	var all strings.Builder
+	require.NoError(t, filepath.WalkDir(dir, func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		data, err := os.ReadFile(name)
+		all.Write(data)
+		return err
+	}))
+	return all.String()
 }

@@ -88,7 +88,7 @@ func (o *operator) checkCoverage(all registries) {
 
 // checkLogs finds the failures of background work, such as those for a missing privilege.
 func (o *operator) checkLogs() {
-	intended := regexp.MustCompile(`the scale is jammed|too few ribbons|stream was recreated`) // recoverCluster removes the queue's files
+	intended := regexp.MustCompile(`the scale is jammed|too few ribbons`)
 	for _, line := range o.Grep(`ERROR|panic|(?i:denied|privilege|not authorized)`, o.Names...) {
 		if !intended.MatchString(line) {
 			o.t.Errorf("logged: %s", line)

@@ -79,7 +79,7 @@ func withEveryPart() server.Config {
 	cfg.Parts = append(cfg.Parts,
 		postgres.Part(postgres.Options{}), mysql.Part(mysql.Options{}), sqlite.Part(sqlite.Options{}), mongo.Part(mongo.Options{}),
 		account.MailPart(),
-		mq.Part(mq.Config{MaxBytes: 64 << 20, Tries: 1}),
+		mq.Part(mq.Config{Tries: 1}),
 		room.Part(room.Config{MaxParty: 2}),
 		matchmaking.Part(matchmaking.Config[Ticket]{Rule: pairs, Begin: room.Begin[Ticket]("contest")}),
 		leaderboard.Part(leaderboard.Config{

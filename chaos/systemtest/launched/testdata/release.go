@@ -50,7 +50,7 @@ type (
 // additions returns the parts that the starter lacks, by feature.
 func additions() map[string][]server.Part {
 	return map[string][]server.Part{
-		"queue":       {mq.Part(mq.Config{MaxBytes: 64 << 20})},
+		"queue":       {mq.Part(mq.Config{})},
 		"jobs":        {jobs.Part(jobs.Config{})},
 		"history":     {history.Part(history.Config{})},
 		"leaderboard": {leaderboard.Part(leaderboard.Config{Boards: map[leaderboard.Board]leaderboard.Rules{"best": {}}})},
