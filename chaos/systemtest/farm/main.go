@@ -61,8 +61,8 @@ func setup(_ context.Context, s *server.Server) error {
 // noBroker lets players set reminders, none of which becomes due during the test.
 type noBroker struct{}
 
-func (noBroker) Carry(context.Context, troupe.Ref, troupe.Mark, []troupe.Letter) (uint64, troupe.Mark, error) {
-	return 0, troupe.Mark{}, errors.New("the farm has no message broker")
+func (noBroker) Carry(context.Context, troupe.Ref, []troupe.Letter) (uint64, error) {
+	return 0, errors.New("the farm has no message broker")
 }
 
 // Tool is a unique item.

@@ -31,19 +31,19 @@ func TestCountsOfDurableMessages(t *testing.T) {
 	busiest := map[int][]int{} // by the number of partitions
 	for _, shards := range []int{2, 4} {
 		t.Run(fmt.Sprint(shards, " shards"), func(t *testing.T) {
-			g, all := startGame(t, mongotest.Config{Shards: shards}), purses(purseCount)
+			g, all := startGame(t, mongotest.Config{Shards: shards}), purses(512)
 			g.giveOnce(all) // creates the documents
 			for _, partitions := range []int{1, 8} {
 				g.raisePartitions(partitions)
 				total, ofQueue, before := make([]int, shards), make([]int, shards), g.mongo.TwoPhaseCommits()
-				for _, o := range g.profile(func() { g.giveOnce(all); g.giveOnce(all) }) {
+				for _, o := range g.profile(func() { g.giveOnce(all) }) {
 					total[o.shard]++
 					if queueRows.MatchString(o.command) {
 						ofQueue[o.shard]++
 					}
 				}
 				t.Logf("%d partitions, %d messages: %v, of the queue %v, %d two-phase commits",
-					partitions, 2*len(all), total, ofQueue, g.mongo.TwoPhaseCommits()-before)
+					partitions, len(all), total, ofQueue, g.mongo.TwoPhaseCommits()-before)
 				busiest[partitions] = append(busiest[partitions], slices.Max(total))
 			}
 		})
@@ -57,13 +57,16 @@ func TestCountsOfDurableMessages(t *testing.T) {
 
 var queueRows = regexp.MustCompile(`"troupe_queue_`)
 
-// giveOnce lets each purse send a gift, and waits until all senders and receivers have saved.
+// giveOnce lets each purse send a gift, and waits until all senders and receivers have saved. The purses send in
+// waves, because a backlog would measure the machine: the queue parks the messages that wait for seconds.
 func (g *game) giveOnce(givers []troupe.Ref) {
 	taken := giftsTaken(g.Node())
-	want := taken.Load() + int64(len(givers))
-	each(g.t, givers, g.call(give))
-	g.await("the gifts", func() bool { return taken.Load() >= want })
-	each(g.t, givers, func(ref troupe.Ref) error { return errors.Join(g.call(flush)(ref), g.call(flush)(friendOf(ref))) })
+	for wave := range slices.Chunk(givers, callers) {
+		want := taken.Load() + int64(len(wave))
+		each(g.t, wave, g.call(give))
+		g.await("the gifts", func() bool { return taken.Load() >= want })
+		each(g.t, wave, func(ref troupe.Ref) error { return errors.Join(g.call(flush)(ref), g.call(flush)(friendOf(ref))) })
+	}
 }
 
 // TestFailedShardDelaysOnlyItsMessages crashes the shard that does not have the library's rows, and with them the only partition.
