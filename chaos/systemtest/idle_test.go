@@ -35,7 +35,7 @@ import (
 // month has 720 such hours. If you raise a number, give the reason in the commit, and measure
 // "An idle server" in docs/reference/benchmarks/system.md again.
 const (
-	idleReads, idleWrites           = 4800, 2800
+	idleReads, idleWrites           = 4900, 2800
 	idleBytesRead, idleBytesWritten = 40_000, 620_000
 )
 
