@@ -76,8 +76,6 @@ func (s *Server) assembly(i *Instance, index int) (server.Config, error) {
 	// Dev gives local users every permission. Use Admin.Allow instead if other machines can reach the game.
 	cfg.Dev, cfg.Admin = true, admin.Config{Label: "example"}
 	cfg.Parts = slices.Concat(cfg.Parts, fixes, s.consoleParts(index), []server.Part{
-		// SyncLater is set because all replicas share this machine's disk, where their syncs would delay the
-		// Raft log. Written data survives a crash of the process without a sync.
 		mq.Part(mq.Config{}),
 		{Name: "keys", Before: []string{"gate"}, Start: shareKeys},
 		gate.Part(gate.PartConfig{
