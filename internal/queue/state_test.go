@@ -38,6 +38,7 @@ type stateModel struct {
 	requests []appendRequest
 	// pending has steps that take place some time after they have begun.
 	pending []func()
+	dead    int
 }
 
 type modelPartition struct {
@@ -74,6 +75,7 @@ func TestStateModel(t *testing.T) {
 			steps := []func(){
 				m.send, m.send, m.forward, m.forward, m.arrive, m.arrive, m.arrive, m.commit, m.commit, m.commit,
 				m.deliver, m.deliver, m.tidy, m.beginRelease, m.runPending, m.runPending, m.passTime, m.sometimesFail,
+				m.stall, m.giveUp,
 			}
 			for range 1500 {
 				steps[m.random.IntN(len(steps))]()
@@ -260,9 +262,39 @@ func (m *stateModel) sometimesFail() {
 	}
 }
 
-func (m *stateModel) deliver() {
-	m.deliverTo(troupe.ID("receiver", int64(m.random.IntN(len(m.receivers)))))
+func (m *stateModel) anyReceiver() troupe.Ref {
+	return troupe.ID("receiver", int64(m.random.IntN(len(m.receivers))))
 }
+
+// stall reports that a receiver fails, so a segment can be ready for parking before an older one.
+func (m *stateModel) stall() {
+	to := m.anyReceiver()
+	for _, g := range m.anyPartition().journal.segments {
+		for _, e := range g.entries {
+			if e.To == to {
+				e.isStalled.Store(true)
+			}
+		}
+	}
+}
+
+// giveUp turns a receiver's next message into a dead letter, if it is parked. The message must not arrive afterward.
+func (m *stateModel) giveUp() {
+	to, p := m.anyReceiver(), m.anyPartition()
+	rows, err := m.tables.find(m.t.Context(), m.tables.items, receiverPrefix(to), "", 1)
+	require.NoError(m.t, err)
+	parked, err := decodeMessages(rows)
+	require.NoError(m.t, err)
+	if !p.owns(to) || p.isFull() || len(parked) == 0 || parked[0].Seq <= m.receivers[to].offset {
+		return
+	}
+	require.NoError(m.t, p.deadLetter(parked[0], "refused", 1, m.now))
+	m.save(p, true)
+	m.dead++
+	m.expectNext(parked[0])
+}
+
+func (m *stateModel) deliver() { m.deliverTo(m.anyReceiver()) }
 
 // deliverTo gives a receiver its parked messages, and then those of the journal.
 func (m *stateModel) deliverTo(to troupe.Ref) {
@@ -293,14 +325,21 @@ func (m *stateModel) deliverTo(to troupe.Ref) {
 }
 
 func (m *stateModel) receive(message *Message) {
-	r := m.receivers[message.To]
-	if message.Seq > r.offset {
-		r.offset, r.got[message.From] = message.Seq, append(r.got[message.From], message.Number)
-		require.Equal(m.t, r.want[message.From][:len(r.got[message.From])], r.got[message.From], "from %v to %v", message.From, message.To)
+	if r := m.receivers[message.To]; message.Seq > r.offset {
+		r.offset = message.Seq
+		m.expectNext(message)
 	}
 }
 
-// settle ends the faults. All messages must then arrive, and only the heads may remain.
+// expectNext records a message that has been processed or has become a dead letter.
+func (m *stateModel) expectNext(message *Message) {
+	r, from := m.receivers[message.To], message.From
+	r.got[from] = append(r.got[from], message.Number)
+	require.LessOrEqual(m.t, len(r.got[from]), len(r.want[from]), "from %v to %v", from, message.To)
+	require.Equal(m.t, r.want[from][:len(r.got[from])], r.got[from], "from %v to %v", from, message.To)
+}
+
+// settle ends the faults. All messages must then arrive, and only the heads and the dead letters may remain.
 func (m *stateModel) settle() {
 	for round := 0; round < 20 || slices.ContainsFunc(m.senders, func(s *modelSender) bool { return len(s.outbox) > 0 }); round++ {
 		require.Less(m.t, round, 200, "the outboxes do not become empty")
@@ -330,11 +369,15 @@ func (m *stateModel) settle() {
 		require.Zero(m.t, p.head.Parked)
 		require.Empty(m.t, p.receipts.sent)
 	}
+	var keys []string
 	for _, table := range []*orm.Table{m.tables.log, m.tables.items} {
-		rows, err := m.tables.store.Find(context.Background(), table, orm.Query{Limit: 100})
+		rows, err := m.tables.store.Find(context.Background(), table, orm.Query{Limit: m.dead + 100})
 		require.NoError(m.t, err)
-		require.Empty(m.t, slices.DeleteFunc(keysOf(rows), func(key string) bool { return strings.HasSuffix(key, "/head") }))
+		keys = append(keys, keysOf(rows)...)
 	}
+	keys = slices.DeleteFunc(keys, func(key string) bool { return strings.HasSuffix(key, "/head") })
+	require.Len(m.t, keys, m.dead)
+	require.Empty(m.t, slices.DeleteFunc(keys, func(key string) bool { return strings.HasPrefix(key, deadPrefix) }))
 }
 
 func (m *stateModel) commitAll() {
