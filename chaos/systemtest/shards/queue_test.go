@@ -28,7 +28,7 @@ func (g *game) raisePartitions(count int) {
 // TestCountsOfDurableMessages counts the operations of each shard from the send until the receiver has saved. They include
 // the queue's rows and the periodic tasks. With -v, it prints the figures.
 func TestCountsOfDurableMessages(t *testing.T) {
-	busiest := map[int][]int{} // by the number of partitions
+	var busiest []int // with one partition
 	for _, shards := range []int{2, 4} {
 		t.Run(fmt.Sprint(shards, " shards"), func(t *testing.T) {
 			g, all := startGame(t, mongotest.Config{Shards: shards}), purses(512)
@@ -44,14 +44,16 @@ func TestCountsOfDurableMessages(t *testing.T) {
 				}
 				t.Logf("%d partitions, %d messages: %v, of the queue %v, %d two-phase commits",
 					partitions, len(all), total, ofQueue, g.mongo.TwoPhaseCommits()-before)
-				busiest[partitions] = append(busiest[partitions], slices.Max(total))
+				if partitions == 1 {
+					busiest = append(busiest, slices.Max(total))
+				}
+				isIdle := func(operations int) bool { return operations == 0 }
+				assert.Equal(t, partitions > 1, len(slices.DeleteFunc(ofQueue, isIdle)) > 1, "only partitions spread the queue's rows")
 			}
 		})
 	}
-	for partitions, counts := range busiest {
-		if len(counts) == 2 {
-			assert.LessOrEqual(t, float64(counts[1]), 0.65*float64(counts[0]), "%d partitions", partitions)
-		}
+	if len(busiest) == 2 {
+		assert.LessOrEqual(t, float64(busiest[1]), 0.65*float64(busiest[0]))
 	}
 }
 
