@@ -108,6 +108,7 @@ func (p *player) Play(ctx context.Context) error {
 // greet is a durable message. The queue gives its ID a row, whether or not the player has such a handler.
 var greet = &troupe.Method[wire.Empty, wire.Empty]{
 	MethodInfo: troupe.MethodInfo{Name: "Greet", Number: 1, Durable: true},
+	Invoke:     func(context.Context, any, *wire.Empty, *wire.Empty) error { return nil },
 	AppendArgs: wire.AppendEmpty, ParseArgs: wire.ParseEmpty, AppendReply: wire.AppendEmpty, ParseReply: wire.ParseEmpty,
 }
 

@@ -65,6 +65,10 @@ func (noBroker) Carry(context.Context, troupe.Ref, []troupe.Letter) (uint64, err
 	return 0, errors.New("the farm has no message broker")
 }
 
+func (noBroker) Expect(time.Time) {}
+
+func (noBroker) Holds(context.Context, troupe.Ref) (bool, error) { return false, nil }
+
 // Tool is a unique item.
 type Tool struct {
 	UID  int64 `orm:"item"`
