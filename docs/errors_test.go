@@ -31,8 +31,6 @@ var variableLevels = map[string]string{
 	"internal/errorlog/handler.go":         "only reads levels",
 	"internal/loglimit/loglimit.go":        "errorMessages finds the calls of Limiter.Error",
 	"internal/cluster/metastore/logger.go": "see errorlog.FromRaft",
-	"mq/problems.go":                       "indirectMessage finds the faults",
-	"mq/serverlog.go":                      "fatal errors of NATS are findings, with any text",
 }
 
 // TestLoggedErrorsAreFindings logs each error message of the library on a node. It must become a finding,
@@ -67,7 +65,7 @@ func TestLoggedErrorsAreFindings(t *testing.T) {
 }
 
 var (
-	// indirectMessage matches the faults of package mq, and the errors that it records without a log line.
+	// indirectMessage matches the faults of the queue, and the errors that it records without a log line.
 	indirectMessage = regexp.MustCompile(`(?:fault\{\s*what: "|kept\.Add\("mq: )([^"]+)"`)
 	errorCall       = regexp.MustCompile(`(?i)(log|logger|limit|limiter|repeats)(\(\))?\.Error(Context)?$`)
 )

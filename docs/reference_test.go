@@ -43,7 +43,7 @@ var settingTables = []struct {
 	{page: "reference/configuration.md", heading: "Options of the stores", dir: "orm/mongo", typ: "Options", row: "`orm/mongo`"},
 	{page: "reference/accounts.md", heading: "Setup", dir: "account", typ: "Config"},
 	{page: "reference/console.md", heading: "Setting up the console", dir: "console", typ: "Config"},
-	{page: "reference/queue.md", heading: "Servers and settings", dir: "mq", typ: "Config"},
+	{page: "reference/queue.md", heading: "Settings", dir: "mq", typ: "Config"},
 	{page: "reference/tracing.md", heading: "Sampling", dir: "observe/otel", typ: "Options"},
 }
 
