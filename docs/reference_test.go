@@ -6,6 +6,7 @@
 package docs
 
 import (
+	"cmp"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -32,6 +33,7 @@ var settingTables = []struct {
 	page, heading string
 	dir, typ      string
 	row           string // the first cell, if the table has one row per struct
+	defaultsDir   string // the package that sets the defaults, if it is not dir
 }{
 	{page: "reference/configuration.md", heading: "troupe.Config", dir: ".", typ: "Config"},
 	{page: "reference/configuration.md", heading: "troupe.ClusterConfig", dir: ".", typ: "ClusterConfig"},
@@ -43,7 +45,7 @@ var settingTables = []struct {
 	{page: "reference/configuration.md", heading: "Options of the stores", dir: "orm/mongo", typ: "Options", row: "`orm/mongo`"},
 	{page: "reference/accounts.md", heading: "Setup", dir: "account", typ: "Config"},
 	{page: "reference/console.md", heading: "Setting up the console", dir: "console", typ: "Config"},
-	{page: "reference/queue.md", heading: "Settings", dir: "mq", typ: "Config"},
+	{page: "reference/queue.md", heading: "Settings", dir: "mq", typ: "Config", defaultsDir: "internal/queue"},
 	{page: "reference/tracing.md", heading: "Sampling", dir: "observe/otel", typ: "Options"},
 }
 
@@ -54,9 +56,8 @@ func TestSettings(t *testing.T) {
 			if s.row != "" {
 				table.rows = slices.DeleteFunc(table.rows, func(row []string) bool { return row[0] != s.row })
 			}
-			pkg := parsePackage(t, s.dir)
-			listed, fields := checkDefaults(t, table, pkg), pkg.fields(s.typ)
-			assert.ElementsMatch(t, fields, listed, "A is the code, B is %s", s.page)
+			listed := checkDefaults(t, table, parsePackage(t, cmp.Or(s.defaultsDir, s.dir)))
+			assert.ElementsMatch(t, parsePackage(t, s.dir).fields(s.typ), listed, "A is the code, B is %s", s.page)
 		})
 	}
 }

@@ -2,6 +2,9 @@
 
 // Package importer moves the NATS queue of an earlier version into the game's database. Most games use the
 // command import-queue. This package is for a game with a store that the command cannot open.
+//
+//	result, err := importer.Run(ctx, store, importer.Config{Dirs: []string{"n1", "n2", "n3"}})
+//
 // docs/operate/import-queue.md is the guide.
 package importer
 
