@@ -242,6 +242,24 @@ func TestEventsOfALostWorkerGoToAnother(t *testing.T) {
 	}
 }
 
+func TestWorkDoesNothingOnAGateway(t *testing.T) {
+	inWorld(t, mq.Config{}, func(t *testing.T, w *world) {
+		const gateway = 3
+		w.configure = func(node int, cfg *server.Config) {
+			if node == gateway {
+				cfg.Cluster.Roles = []string{"gate"}
+			}
+		}
+		var c calls
+		cluster := w.startCluster(4)
+		c.work(cluster.Server(gateway), "on-gateway", "tick", nil)
+		c.work(cluster.Server(0), "group", "tick", nil)
+		w.publishAll("tick", []string{"1"})
+		require.Equal(t, once([]string{"group 1"}), c.takeAfter(2*time.Minute))
+		require.Empty(t, queueOf(cluster.Server(gateway)).Problems())
+	})
+}
+
 func TestDecodingErrorsHaveNoSecrets(t *testing.T) {
 	type reset struct {
 		PIN   int8            `troupe:",secret"`

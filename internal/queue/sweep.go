@@ -9,6 +9,7 @@ package queue
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"time"
 
@@ -115,7 +116,7 @@ func (q *Queue) reportExpected() {
 		case <-q.ctx.Done():
 			return
 		}
-		if _, err := expectOp.call(q.ctx, q, 0, none{}); err != nil {
+		if _, err := expectOp.call(q.ctx, q, 0, none{}); err != nil && !errors.Is(err, troupe.ErrAccess) {
 			signal(q.expected)
 		}
 		sleep.For(q.ctx, time.Second)

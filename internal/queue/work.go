@@ -101,6 +101,9 @@ func (w *worker) run() {
 	q := w.q
 	for pauses := (backoff.Backoff{Min: 20 * time.Millisecond, Max: time.Second}); q.ctx.Err() == nil; sleep.For(q.ctx, pauses.Next()) {
 		id, err := w.subscribe(q.ctx)
+		if errors.Is(err, troupe.ErrAccess) {
+			return // the node is only a gateway, so other nodes do the work
+		}
 		for err == nil {
 			if err = w.pull(id); err == nil {
 				pauses.Reset()
