@@ -604,7 +604,7 @@ type tapped struct {
 }
 
 func (m *tapped) invoke(ctx context.Context, self any, e *envelope, room *scratch) (reply pointer, err error) {
-	if m.erased == takeMethod.untyped() || m.erased == takePartitionMethod.untyped() {
+	if m.erased == takeMethod.untyped() {
 		return m.invokeDurable(ctx, self, e, room)
 	}
 	now := time.Now()
@@ -654,7 +654,7 @@ func (m *tapped) invokeDurable(ctx context.Context, self any, e *envelope, room 
 		for i := range letters {
 			a := &letters[i]
 			failed := taken.Done.Less(a.At)
-			if !a.Skip && m.tap.wants(now) {
+			if m.tap.wants(now) {
 				note := Message{At: now, From: a.From, Via: "durable", Method: a.Method, Args: argumentsOfArrival(k, a), Took: time.Since(now) / time.Duration(len(letters))}
 				if failed {
 					note.Error = clipError(taken.Failed)

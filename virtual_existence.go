@@ -47,8 +47,6 @@ func wakeupFor(c *cell, e *envelope) *wakeup.Visit {
 		why = wakeup.Job
 	case &takeMethod.core:
 		why, letters = wakeup.Queue, argsOf(takeMethod, e).Letters
-	case &takePartitionMethod.core:
-		why, letters = wakeup.Queue, argsOf(takePartitionMethod, e).Letters
 	case &topicControlMethod.core:
 		why = wakeup.Move
 		if c.extra().restarts.count > 0 {
@@ -201,15 +199,6 @@ func RunIfStored(ctx context.Context, actor ActorHolder, handler, fallback func(
 	return fallback(ctx)
 }
 
-// skipDeadLetter keeps the receipt of a dead letter from creating an actor that its handler would not have created.
-func (k *kind) skipDeadLetter(ctx context.Context, self any, a *Arrival) error {
-	if !k.needsStored(a.Method) {
-		return nil
-	}
-	nothing := func(context.Context) error { return nil }
-	return RunIfStored(ctx, self.(ActorHolder), nothing, nothing)
-}
-
 // needsStored reports whether the kind has a handler of that name which never creates its receiver.
 func (k *kind) needsStored(method string) bool {
 	m, known := k.byName[method]
@@ -224,7 +213,7 @@ func (k *kind) firstCreating(letters []Arrival) int {
 		switch l := &letters[i]; {
 		case k.needsStored(l.Method):
 			followsExisting = true
-		case followsExisting && !l.Skip && !l.Self:
+		case followsExisting && !l.Self:
 			return i
 		}
 	}

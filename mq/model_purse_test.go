@@ -1,121 +1,177 @@
 // SPDX-License-Identifier: MIT
 
-// The game of the model of restores.
+// The game of the model, and the check of its books.
 
-package mq
+package mq_test
 
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
+
+	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/orm"
 )
 
-const purseKind = "purse"
-
-// gift is a durable message with gold. Its ID is unique, also among the gifts that a restore has rolled back.
-type gift struct {
-	ID       int
-	From, To string
-	Gold     int
-	// Delay makes the gift a reminder.
-	Delay time.Duration
-	// PassTo, if set, makes the receiver pass the gold on, in a gift with the negative ID.
-	PassTo string
-}
-
-func (g gift) passedOn() gift { return gift{ID: -g.ID, From: g.To, To: g.PassTo, Gold: g.Gold} }
+const purses = 8
 
 type purseData struct {
-	Gold      int
-	Paid, Got []gift
-	Outbox    orm.Outbox
+	// Gold begins at 0, and may be negative.
+	Gold int64
+	// Sent and Got have the IDs of the ordered gifts by partner, in order. The key 0 has the other gifts.
+	Sent, Got map[int64][]int64
+	// Prizes has the IDs of the gifts from outside, and Published those of the events.
+	Prizes, Published []int64
+	Outbox            orm.Outbox
 }
 
-// purse is an actor that starts without gold, and may go into debt.
 type purse struct {
 	troupe.Actor
-	doc    orm.Doc[purseData]
-	atStop *payment
-	// receive is purseReceive, whose handler cannot refer to that variable.
-	receive *troupe.Method[gift, nothing]
+	doc   orm.Doc[purseData]
+	model *model
 }
 
-// payment is the order to send a gift.
-type payment struct {
-	Gift gift
-	// Deletes makes the sender delete its document in the same save.
-	Deletes bool
-	// AtStop postpones the payment to OnDeactivate.
-	AtStop bool
+type giftSort int
+
+const (
+	ordered giftSort = iota
+	delayed          // a reminder
+	fragile          // becomes a dead letter while model.isBroken is set
+	prize            // from Queue.As
+)
+
+type gift struct {
+	// ID is unique in all rounds.
+	ID, From, To int64
+	Sort         giftSort
+	HasEvent     bool
+}
+
+func (g *gift) gold() int64 { return 1 + g.ID%7 }
+
+// lane returns the key of purseData.Sent or Got.
+func (g *gift) lane(partner int64) int64 {
+	if g.Sort == ordered {
+		return partner
+	}
+	return 0
+}
+
+func purseOf(from troupe.Caller, id int64) troupe.Handle {
+	return troupe.HandleOf(from, troupe.ID("purse", id))
 }
 
 func (p *purse) OnActivate(ctx context.Context) error {
-	p.receive = purseReceive
-	return p.doc.Load(ctx, p)
+	p.model, _ = troupe.Service[*model](p)
+	err := p.doc.Load(ctx, p)
+	if d := &p.doc.Data; d.Sent == nil {
+		d.Sent, d.Got = map[int64][]int64{0: {}}, map[int64][]int64{0: {}}
+	}
+	return err
 }
 
-func (p *purse) OnDeactivate(ctx context.Context) error {
-	if p.atStop == nil {
+func (*purse) TroupeMethods() []troupe.AnyMethod { return []troupe.AnyMethod{give, receive} }
+
+var give = &troupe.Method[gift, struct{}]{
+	Name: "Give", Number: 1,
+	Invoke: func(ctx context.Context, self any, g *gift, _ *struct{}) error {
+		p, at := self.(*purse), time.Time{}
+		if g.Sort == delayed {
+			at = time.Now().Add(time.Duration(g.ID%20) * time.Second)
+		}
+		if err := troupe.PostDurable(purseOf(p, g.To), receive, at, *g); err != nil {
+			return err
+		}
+		d := &p.doc.Data
+		d.Gold, d.Sent[g.lane(g.To)] = d.Gold-g.gold(), append(d.Sent[g.lane(g.To)], g.ID)
+		if g.HasEvent && troupe.PublishDurable(p, "gift", g) == nil {
+			d.Published = append(d.Published, g.ID)
+		}
+		return p.doc.Save(ctx)
+	},
+}
+
+var receive = &troupe.Method[gift, struct{}]{
+	Name: "Receive", Number: 2, Durable: true,
+	Invoke: func(_ context.Context, self any, g *gift, _ *struct{}) error {
+		p := self.(*purse)
+		d := &p.doc.Data
+		if d.Gold += g.gold(); g.Sort == prize {
+			d.Prizes = append(d.Prizes, g.ID)
+		} else {
+			d.Got[g.lane(g.From)] = append(d.Got[g.lane(g.From)], g.ID)
+		}
+		return p.model.troubleWith(g)
+	},
+}
+
+// troubleWith delays or fails a gift. Only a fragile one fails often enough to become a dead letter.
+func (m *model) troubleWith(g *gift) error {
+	if g.Sort == fragile && m.isBroken.Load() {
+		return errBug
+	}
+	if g.To != m.troubled.Load() {
 		return nil
 	}
-	time.Sleep(time.Second) // during a stop, the reader ends first
-	return p.pay(ctx, *p.atStop)
+	m.mu.Lock()
+	m.attempts[g.ID]++
+	attempt := m.attempts[g.ID]
+	m.mu.Unlock()
+	switch {
+	case attempt >= modelTries-1:
+		return nil
+	case g.ID%8 == 0 && attempt == 1:
+		time.Sleep(7 * time.Second) // the queue parks the gift meanwhile
+		return nil
+	}
+	return errBug
 }
 
-func (p *purse) pay(ctx context.Context, order payment) error {
-	if err := p.post(order.Gift); err != nil {
-		return err
+func (m *model) handleEvent(_ context.Context, g gift) error {
+	if g.Sort == fragile && m.isBroken.Load() {
+		return errors.New("the books are closed")
 	}
-	if order.Deletes {
-		return p.doc.Delete(ctx)
-	}
-	return p.doc.Save(ctx)
-}
-
-func (p *purse) post(g gift) error {
-	err := troupe.PostDurable(troupe.HandleOf(p, troupe.Name(purseKind, g.To)), p.receive, time.Now().Add(g.Delay), g)
-	if err != nil {
-		return err
-	}
-	p.doc.Data.Gold -= g.Gold
-	p.doc.Data.Paid = append(p.doc.Data.Paid, g)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.handled[g.ID] = true
 	return nil
 }
 
-var pursePay = &troupe.Method[payment, nothing]{
-	Name: "Pay", Number: 1,
-	Invoke: func(ctx context.Context, self any, order *payment, _ *nothing) error {
-		p := self.(*purse)
-		if order.AtStop {
-			p.atStop = new(*order)
-			return nil
+// checkBooks compares the saved purses. No message may be pending.
+func (m *model) checkBooks() (gifts int) {
+	t := m.t
+	var all [purses + 1]purseData
+	for id := int64(1); id <= purses; id++ {
+		_, err := m.anyServer().DB().Read(t.Context(), troupe.ID("purse", id), &all[id])
+		require.NoError(t, err)
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	var gold int64
+	var sent, got []int64
+	prizes := make(map[int64]bool)
+	for from := int64(1); from <= purses; from++ {
+		d := &all[from]
+		for to := int64(1); to <= purses; to++ {
+			require.Equal(t, fmt.Sprint(d.Sent[to]), fmt.Sprint(all[to].Got[from]), "the gifts from %d to %d", from, to)
+			gifts += len(d.Sent[to])
 		}
-		return p.pay(ctx, *order)
-	},
+		gold, sent, got = gold+d.Gold, append(sent, d.Sent[0]...), append(got, d.Got[0]...)
+		for _, id := range d.Prizes {
+			require.False(t, prizes[id], "prize %d has arrived twice", id)
+			prizes[id], gold = true, gold-(&gift{ID: id}).gold()
+		}
+		for _, id := range d.Published {
+			require.True(t, m.handled[id], "event %d is lost", id)
+		}
+	}
+	require.ElementsMatch(t, sent, got, "the reminders and the retried gifts")
+	for _, id := range m.confirmedPrizes {
+		require.True(t, prizes[id], "prize %d is lost", id)
+	}
+	require.Zero(t, gold)
+	return gifts + len(sent) + len(prizes)
 }
-
-var errPurseBug = errors.New("the purse has a bug")
-
-var purseReceive = &troupe.Method[gift, nothing]{
-	Name: "Receive", Number: 2, Durable: true, ArgNames: []string{"id", "from", "to", "gold", "delay", "passTo"},
-	Invoke: func(_ context.Context, self any, g *gift, _ *nothing) error {
-		p := self.(*purse)
-		w, _ := troupe.Service[*world](p)
-		if w.faultOf(p.Key()) == handlerFails {
-			return errPurseBug
-		}
-		if g.PassTo != "" {
-			if err := p.post(g.passedOn()); err != nil {
-				return err
-			}
-		}
-		p.doc.Data.Gold += g.Gold
-		p.doc.Data.Got = append(p.doc.Data.Got, *g)
-		return nil
-	},
-}
-
-func (*purse) TroupeMethods() []troupe.AnyMethod { return []troupe.AnyMethod{pursePay, purseReceive} }

@@ -1,286 +1,350 @@
 // SPDX-License-Identifier: MIT
 
-package mq
+// The model of the queue: purses exchange gold in a cluster with faults. Each round ends with a check of the
+// books, and the next one starts from a backup that was made during traffic.
+//
+// The seed selects the gifts and the faults. It does not determine how goroutines are scheduled.
+
+package mq_test
 
 import (
-	"cmp"
+	"bytes"
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"math/rand/v2"
-	"slices"
-	"strings"
+	"os"
+	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/internal/testlevel"
+	"github.com/troupe-go/troupe/mq"
+	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/bolt"
+	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
-var modelSeeds = flag.Uint64("model.seeds", 0, "number of seeds of each model; TestModel then uses all backends (default: a few, and more in the long tests)")
-
-// TestModel runs one seeded workload against an embedded server and against troupetest.Queue. Healthy
-// traffic, three times what the stream holds, is mixed with failing handlers, actors that cannot be
-// activated, odd names, a slow consumer group, lost connections, restarts and crashes. Every message has
-// its effect once and in order, healthy ones within a bound, and the stream never fills up. The server
-// runs it with one partition, with several, and with raises at random moments that crashes interrupt.
-func TestModel(t *testing.T) {
-	testlevel.Landing(t, "a model")
-	seeds, backends := cmp.Or(*modelSeeds, 3), []string{"nats", "partitions", "raises", "troupetest"}
-	if *modelSeeds == 0 && !testlevel.IsLong() {
-		seeds, backends = 1, []string{"nats", "troupetest"}
-	}
-	for seed := range seeds {
-		for _, backend := range backends {
-			t.Run(fmt.Sprint(backend, "/", seed), func(t *testing.T) {
-				inVirtualTime(t, func(t *testing.T) {
-					w := newWorld(t, Config{MaxBytes: modelBytes, Keep: time.Minute})
-					m := &model{world: w, random: rand.New(rand.NewPCG(seed, 32)), want: make(map[string][]string)}
-					switch backend {
-					case "troupetest":
-						w.fake = troupetest.NewQueue(t)
-					case "partitions":
-						m.raises = map[int]int{0: 2 << (seed % 3)}
-					case "raises":
-						m.raises = map[int]int{20 + m.random.IntN(200): 2, 250 + m.random.IntN(300): 4 << (seed % 2)}
-					}
-					m.run()
-				})
-			})
-		}
-	}
-}
-
-const (
-	modelBytes   = 1 << 20
-	modelSeconds = 600
-	// modelBound is how long a healthy message may take. A crash costs a sweep and its retry.
-	modelBound = 15 * time.Second
+var (
+	modelSeeds = flag.Uint64("model.seeds", 0, "the number of seeds of the model; defaults to 1, or to 8 at the long level")
+	firstSeed  = flag.Uint64("model.seed", 1, "the first seed of the model")
 )
 
+const modelNodes, modelRounds, modelTries = 3, 2, 6
+
+func TestModel(t *testing.T) {
+	testModel(t, func(t *testing.T) modelDatabase { return embeddedDatabase(filepath.Join(t.TempDir(), "db")) })
+}
+
+func testModel(t *testing.T, newDatabase func(*testing.T) modelDatabase) {
+	testlevel.Landing(t, "a model")
+	seeds := *modelSeeds
+	if seeds == 0 {
+		if seeds = 1; testlevel.IsLong() {
+			seeds = 8
+		}
+	}
+	for seed := *firstSeed; seed < *firstSeed+seeds; seed++ {
+		t.Run(fmt.Sprint("seed", seed), func(t *testing.T) {
+			database := newDatabase(t)
+			synctest.Test(t, func(t *testing.T) {
+				m := &model{
+					t: t, seed: seed, database: database, random: rand.New(rand.NewPCG(seed, 1)), noise: rand.New(rand.NewPCG(seed, 2)),
+					attempts: make(map[int64]int), handled: make(map[int64]bool),
+				}
+				m.store = database.open(t, m.aroundSave)
+				t.Cleanup(func() { require.NoError(t, m.store.Close()) })
+				m.cluster = troupetest.Start(t, troupetest.Config{Nodes: modelNodes, Disk: true, Seed: seed, Store: m.store, Server: m.assembly})
+				for round := range modelRounds {
+					if round > 0 {
+						database.restore(t, m.store, m.backups[m.random.IntN(len(m.backups))])
+						m.cluster.RestartAll()
+					}
+					m.playRound()
+				}
+			})
+		})
+	}
+}
+
+// modelDatabase is a database with its tools for backups.
+type modelDatabase interface {
+	// open returns a store that passes each Save through around.
+	open(t *testing.T, around aroundSave) orm.Store
+	backUp(t *testing.T, store orm.Store) []byte
+	// restore reopens the store with the content of a backup. No node may run.
+	restore(t *testing.T, store orm.Store, backup []byte)
+}
+
+type aroundSave func(save func() ([]orm.Outcome, error)) ([]orm.Outcome, error)
+
+// embeddedDatabase is the name of a file.
+type embeddedDatabase string
+
+type embeddedStore struct {
+	*bolt.Store
+	around aroundSave
+}
+
+func (s *embeddedStore) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
+	return s.around(func() ([]orm.Outcome, error) { return s.Store.Save(ctx, groups) })
+}
+
+func (d embeddedDatabase) open(t *testing.T, around aroundSave) orm.Store {
+	store, err := bolt.Open(string(d), bolt.Options{})
+	require.NoError(t, err)
+	return &embeddedStore{store, around}
+}
+
+func (embeddedDatabase) backUp(t *testing.T, store orm.Store) []byte {
+	var backup bytes.Buffer
+	require.NoError(t, store.(*embeddedStore).Backup(&backup))
+	return backup.Bytes()
+}
+
+func (d embeddedDatabase) restore(t *testing.T, store orm.Store, backup []byte) {
+	require.NoError(t, store.Close())
+	require.NoError(t, os.WriteFile(string(d), backup, 0o600))
+	s := store.(*embeddedStore)
+	s.Store = d.open(t, nil).(*embeddedStore).Store
+}
+
 type model struct {
-	*world
-	random *rand.Rand
-	want   map[string][]string // by receiver: "sender number", in the order sent
-	due    []promise
-	events []string
-	sent   int
-	stored int         // invalid messages that were stored without validation
-	raises map[int]int // the number of partitions, by the second of its raise
+	t        *testing.T
+	seed     uint64
+	database modelDatabase
+	random   *rand.Rand // only for the test's goroutine
+	backups  [][]byte
+	lastID   int64
 
-	raising sync.WaitGroup
-	cancel  context.CancelFunc // of the raise
+	store   orm.Store
+	cluster *troupetest.Cluster
+	// round ends before its nodes do, and requests has the goroutines that use it.
+	round    context.Context
+	requests sync.WaitGroup
 
-	handled sync.Map // "group event"
+	// isFaulty enables the faults of commits and requests, and isBroken those of fragile gifts.
+	isFaulty, isBroken atomic.Bool
+	// The purse troubled is slow and fails. The purse deaf gets no responses from the queue.
+	troubled, deaf atomic.Int64
+
+	mu              sync.Mutex
+	noise           *rand.Rand
+	attempts        map[int64]int
+	handled         map[int64]bool
+	confirmedPrizes []int64 // of this round
 }
 
-// promise is a message to a healthy receiver.
-type promise struct {
-	to, text string
-	by       time.Time
-}
-
-func (m *model) run() {
-	t := m.t
-	senders := []string{"a", "b", "c.d", "e f"}
-	receivers := []string{"x", "y", ".", "=2E", "*", ">", "\u3000名\n", strings.Repeat(".", 240)}
-	refused := []string{strings.Repeat(".", 1400), strings.Repeat("x", 5000), "\xff", "a\x00b"}
-	troubled := map[string]actorFault{"failing": handlerFails, "slow": handlerIsSlow, "damaged": cannotActivate, "damaged too": cannotActivate}
-	for key, f := range troubled {
-		m.faults.Store(key, f)
-	}
-	m.faults.Store("poisoned", handlerFails) // for good
-	if m.fake == nil {
-		m.setup = m.joinGroups
-	}
-	m.start()
-	defer m.endRaise()
-	require.NoError(t, m.try("a", entry{To: "poisoned"}))
-	pick := func(from ...string) string { return from[m.random.IntN(len(from))] }
-	restart := 130 + m.random.IntN(60)
-	partitions := 1
-	for second := range modelSeconds {
-		if count, ok := m.raises[second]; ok {
-			if partitions = count; m.random.IntN(3) > 0 {
-				restart = second + m.random.IntN(6) // at some stage of the raise
-			}
-			m.beginRaise(count)
-		}
-		for range 2 {
-			m.post(pick(senders...), pick(receivers...), true)
-		}
-		switch n := m.random.IntN(100); {
-		case n < 20:
-			m.post(pick(senders...), pick("failing", "slow", "damaged", "damaged too"), false)
-		case n < 35:
-			m.events = append(m.events, fmt.Sprint(second))
-			require.NoError(t, m.try(pick(senders...), entry{Event: true, To: "tick", Text: fmt.Sprint(second), Padding: make([]byte, 500)}))
-		case n < 38:
-			require.ErrorContains(t, m.try(pick(senders...), entry{To: pick(refused...)}), "bad arguments: receiver")
-		case n < 39:
-			m.storeInvalid(refused[0])
-		case n < 41 && m.fake == nil: // the server closes the connection, and the client gives up
-			_ = m.queue.here().nc.Publish(strings.Repeat("x", 5000), nil)
-		case n < 48:
-			m.remind(fmt.Sprint("sleeper", m.random.IntN(40)), pick(receivers...), time.Duration(1+m.random.IntN(150))*time.Second)
-		case n < 58 && m.fake == nil:
-			m.postExternal(pick("x", "y", "damaged"))
-		}
-		if second == restart {
-			m.endRaise()
-			if restart += 130 + m.random.IntN(60); m.random.IntN(2) == 0 {
-				m.stop()
-			} else {
-				m.crash()
-			}
-			if m.start(); partitions > 1 {
-				m.beginRaise(partitions) // the operator repeats the command
-			}
-			for i := range m.due {
-				m.due[i].by = time.Now().Add(modelBound)
-			}
-		}
-		time.Sleep(time.Second)
-		m.checkProgress()
-	}
-	for key := range troubled {
-		m.faults.Store(key, healthy)
-	}
-	time.Sleep(20 * time.Minute) // the poisoned message uses up its tries
-	m.endRaise()
-	m.checkEnd()
-	if m.fake == nil {
-		require.Equal(t, partitions, m.queue.view.known().count())
+func (m *model) assembly(int) server.Config {
+	return server.Config{
+		Kinds:     []troupe.Kind{troupe.Virtual[purse]("purse", troupe.IdleAfter(2*time.Second))},
+		Documents: []*orm.Type{orm.Document[purseData]("purse")},
+		Parts: []server.Part{mq.Part(mq.Config{Tries: modelTries}), {Name: "model", Needs: []string{"queue"}, Setup: func(_ context.Context, s *server.Server) error {
+			carrier, _ := troupe.Service[troupe.Carrier](s.Node())
+			troupe.Provide[troupe.Carrier](s.Node(), echo{carrier, m})
+			troupe.Provide(s.Node(), m)
+			return mq.Work(queueOf(s), "books", "gift", m.handleEvent)
+		}}},
 	}
 }
 
-// beginRaise repeats a raise in the background until it succeeds, or until endRaise.
-func (m *model) beginRaise(count int) {
-	m.endRaise()
-	ctx, cancel := context.WithCancel(m.t.Context())
-	queue := m.queue
-	m.cancel = cancel
-	m.raising.Go(func() {
-		for queue.RaisePartitions(ctx, count) != nil && sleep(ctx, nil, time.Second) {
+// roll returns a number below n, on any goroutine.
+func (m *model) roll(n int) int {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.noise.IntN(n)
+}
+
+func (m *model) strikes(oneIn int) bool { return m.isFaulty.Load() && m.roll(oneIn) == 0 }
+
+var errLost = errors.New("connection lost")
+
+func (m *model) aroundSave(save func() ([]orm.Outcome, error)) ([]orm.Outcome, error) {
+	if m.strikes(40) {
+		return nil, errLost
+	}
+	if m.strikes(10) {
+		time.Sleep(time.Duration(1+m.roll(200)) * time.Millisecond)
+	}
+	outcomes, err := save()
+	if m.strikes(40) {
+		return nil, errLost
+	}
+	return outcomes, err
+}
+
+// echo loses responses, and repeats some requests much later, as a paused process does.
+type echo struct {
+	troupe.Carrier
+	m *model
+}
+
+func (e echo) Carry(ctx context.Context, from troupe.Ref, letters []troupe.Letter) (uint64, error) {
+	m := e.m
+	if m.strikes(10) {
+		time.AfterFunc(time.Duration(1+m.roll(20_000))*time.Millisecond, func() { _, _ = e.Carrier.Carry(ctx, from, letters) })
+	}
+	stored, err := e.Carrier.Carry(ctx, from, letters)
+	if m.strikes(20) || from.ID == m.deaf.Load() {
+		return 0, errLost
+	}
+	return stored, err
+}
+
+func (m *model) playRound() {
+	var endRound context.CancelFunc
+	m.round, endRound = context.WithCancel(m.t.Context())
+	m.confirmedPrizes = nil
+	defer func() {
+		endRound()
+		for node := range modelNodes {
+			m.cluster.Crash(node)
 		}
+		m.requests.Wait()
+		time.Sleep(time.Minute) // late requests end
+	}()
+
+	for _, step := range m.random.Perm(len(modelFaults)) {
+		m.isFaulty.Store(true)
+		m.isBroken.Store(m.random.IntN(2) == 0)
+		m.troubled.Store(m.random.Int64N(purses + 1))
+		m.deaf.Store(m.random.Int64N(purses + 1))
+		m.play(2 * time.Second)
+		if m.random.IntN(2) == 0 {
+			m.raise()
+		}
+		m.play(time.Duration(m.random.IntN(3)) * giftEvery)
+		m.backups = append(m.backups, m.database.backUp(m.t, m.store))
+		victim := m.random.IntN(modelNodes)
+		if nodes := queueNodes(m.cluster); len(nodes) > 0 && m.random.IntN(3) > 0 {
+			victim = nodes[m.random.IntN(len(nodes))]
+		}
+		modelFaults[step](m, victim)
+		m.retryDead()
+	}
+	m.settle()
+	m.t.Logf("%d gifts, %d dead letters, %d partitions", m.checkBooks(), len(m.cluster.Queue().Dead()), overviewOf(m.t, m.anyServer()).Partitions)
+}
+
+// modelFaults end with the node running.
+var modelFaults = []func(m *model, node int){
+	func(m *model, node int) {
+		m.cluster.Crash(node)
+		m.restartLater(node)
+	},
+	func(m *model, node int) {
+		m.cluster.Stop(node)
+		m.restartLater(node)
+	},
+	func(m *model, node int) {
+		m.cluster.Isolate(node)
+		m.playDuringFault()
+		m.cluster.Heal()
+	},
+	func(m *model, node int) {
+		m.cluster.Pause(node)
+		m.playDuringFault()
+		m.cluster.Resume(node)
+	},
+}
+
+func (m *model) restartLater(node int) {
+	m.playDuringFault()
+	m.isFaulty.Store(false) // a start fails with its database
+	m.cluster.Restart(node)
+}
+
+// playDuringFault lasts shorter or longer than a node's lease.
+func (m *model) playDuringFault() { m.play(time.Duration(1+m.random.IntN(10)) * time.Second) }
+
+const giftEvery = 150 * time.Millisecond
+
+func (m *model) play(d time.Duration) {
+	for range d / giftEvery {
+		m.lastID++
+		sorts := []giftSort{ordered, ordered, ordered, ordered, ordered, delayed, fragile, prize}
+		g := gift{
+			ID: m.lastID, From: 1 + m.random.Int64N(purses), To: 1 + m.random.Int64N(purses),
+			Sort: sorts[m.random.IntN(len(sorts))], HasEvent: m.random.IntN(4) == 0,
+		}
+		if g.Sort == prize {
+			m.requests.Go(func() { m.grant(g) })
+		} else {
+			_ = troupe.Post(purseOf(m.anyServer().Node(), g.From), give, g) // a gift counts only if its sender saves it
+		}
+		time.Sleep(giftEvery)
+	}
+}
+
+// anyServer returns a server that runs, on any goroutine.
+func (m *model) anyServer() *server.Server {
+	first := m.roll(modelNodes)
+	for i := range modelNodes {
+		if s := m.cluster.Server((first + i) % modelNodes); s != nil {
+			return s
+		}
+	}
+	return nil
+}
+
+// grant sends a prize until the queue has confirmed it twice.
+func (m *model) grant(g gift) {
+	for confirmations := 0; confirmations < 2; {
+		s := m.anyServer()
+		if s != nil && troupe.PostDurable(purseOf(s.Node(), g.To).With(queueOf(s).As(m.round, "contest", fmt.Sprint(g.ID))), receive, time.Time{}, g) == nil {
+			confirmations++
+		}
+		if !sleep.For(m.round, time.Second) {
+			return
+		}
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.confirmedPrizes = append(m.confirmedPrizes, g.ID)
+}
+
+// raise asks for more partitions. The request can fail, or be for too few.
+func (m *model) raise() {
+	q, count := queueOf(m.anyServer()), 2<<m.random.IntN(3)
+	m.requests.Go(func() {
+		ctx, cancel := context.WithTimeout(m.round, 5*time.Second)
+		defer cancel()
+		_ = q.RaisePartitions(ctx, count)
 	})
 }
 
-func (m *model) endRaise() {
-	if m.cancel != nil {
-		m.cancel()
-	}
-	m.raising.Wait()
-}
-
-// remind sends a message for later. Its sender is passivated in the meantime if the delay is long.
-func (m *model) remind(from, to string, delay time.Duration) {
-	m.sent++
-	text := fmt.Sprintf("reminder%d 0", m.sent)
-	require.NoError(m.t, m.try(from, entry{To: to, Text: text, Delay: delay}))
-	m.want[to] = append(m.want[to], text)
-}
-
-// postExternal sends a message as a program does, and repeats it until it is acknowledged.
-func (m *model) postExternal(to string) {
-	m.sent++
-	text := fmt.Sprint("shop ", m.sent)
-	for begin := time.Now(); m.as("shop", text, to, entry{Text: text}) != nil; time.Sleep(100 * time.Millisecond) {
-		require.Less(m.t, time.Since(begin), modelBound)
-	}
-	m.want[to] = append(m.want[to], text)
-}
-
-func (m *model) joinGroups() {
-	for group, takes := range map[string]time.Duration{"quick": 0, "slow": 25 * time.Second} {
-		require.NoError(m.t, Work(m.queue, group, "tick", func(ctx context.Context, e entry) error {
-			if takes > 0 && !sleep(ctx, nil, takes) {
-				return ctx.Err()
-			}
-			m.handled.Store(group+" "+e.Text, true)
-			return nil
-		}))
-	}
-}
-
-func (m *model) post(from, to string, isHealthy bool) {
-	m.sent++
-	text := fmt.Sprintf("%q %d", from, m.sent)
-	require.NoError(m.t, m.try(from, entry{To: to, Text: text, Padding: make([]byte, 2000)}))
-	m.want[to] = append(m.want[to], text)
-	if isHealthy {
-		m.due = append(m.due, promise{to, text, time.Now().Add(modelBound)})
-	}
-}
-
-// storeInvalid sends a message as an outbox of an older version may have it.
-func (m *model) storeInvalid(to string) {
-	m.stored++
-	carrier, _ := troupe.Service[troupe.Carrier](m.node)
-	messages := []troupe.Letter{{Number: 1, At: time.Now().UnixMicro(), To: troupe.Name(m.kind, to), Method: "Record"}}
-	for begin := time.Now(); ; time.Sleep(100 * time.Millisecond) {
-		_, _, err := carrier.Carry(m.t.Context(), troupe.ID("old", int64(m.stored)), troupe.Mark{}, messages)
-		if err == nil {
-			return
-		}
-		require.Less(m.t, time.Since(begin), modelBound, "%v", err)
-	}
-}
-
-func (m *model) checkProgress() {
-	saved := m.saved()
-	m.due = slices.DeleteFunc(m.due, func(p promise) bool { return slices.Contains(saved[p.to], p.text) })
-	if len(m.due) > 0 && time.Now().After(m.due[0].by) {
-		m.t.Fatalf("message %s to the healthy receiver %q has not arrived within %v; the log:\n%s", m.due[0].text, m.due[0].to, modelBound, &m.log)
-	}
-	if m.fake != nil {
-		return
-	}
-	m.stream()
-	for _, p := range m.queue.view.known().partitions() {
-		if s, err := m.queue.openPartition(m.t.Context(), p); err == nil { // else the connection was just closed
-			state, _, _ := s.state(m.t.Context())
-			require.Less(m.t, state.Bytes, uint64(modelBytes)*9/10, "the stream %s fills up", s.name)
+// retryDead retries each dead letter from two nodes at once. A failed retry leaves the dead letter for the next call.
+func (m *model) retryDead() {
+	dead, err := queueOf(m.anyServer()).DeadLetters(m.round, 0, 1000)
+	require.NoError(m.t, err)
+	for _, d := range dead {
+		for range 2 {
+			q := queueOf(m.anyServer())
+			m.requests.Go(func() { _ = q.SendAgain(m.round, d.Number) })
 		}
 	}
 }
 
-func (m *model) checkEnd() {
-	t, saved := m.t, m.saved()
-	bySender := func(texts []string) map[string][]string {
-		all := make(map[string][]string)
-		for _, text := range texts {
-			sender := text[:strings.LastIndexByte(text, ' ')]
-			all[sender] = append(all[sender], text)
-		}
-		return all
-	}
-	for to, want := range m.want {
-		require.Equal(t, bySender(want), bySender(saved[to]), "receiver %q", to)
-	}
-	var dead []string
-	if m.fake != nil {
-		for _, d := range m.fake.Dead() {
-			dead = append(dead, d.To.Name)
-		}
-		require.Len(t, m.fake.Events(), len(m.events))
-	} else {
-		for _, d := range m.dead() {
-			dead = append(dead, d.To.Name)
-		}
-		for _, event := range m.events {
-			for _, group := range []string{"quick", "slow"} {
-				_, ok := m.handled.Load(group + " " + event)
-				require.True(t, ok, "group %s has not handled event %s", group, event)
-			}
-		}
-		status := m.queue.Status(t.Context())
-		require.Equal(t, Status{Reader: m.node.Name()}, status)
-		require.Empty(t, m.queue.Problems())
-	}
-	require.ElementsMatch(t, append(make([]string, m.stored), "poisoned"), dead)
+// settle ends the faults, and waits until the queue has nothing left.
+func (m *model) settle() {
+	m.isFaulty.Store(false)
+	m.isBroken.Store(false)
+	m.troubled.Store(0)
+	m.deaf.Store(0)
+	time.Sleep(40 * time.Second)
+	m.retryDead()
+	m.requests.Wait()
+	time.Sleep(40 * time.Second)
+	o := overviewOf(m.t, m.anyServer())
+	require.Equal(m.t, mq.Overview{Status: mq.Status{Reader: o.Reader}, Ready: true, Partitions: o.Partitions}, o)
+	wantEmptyTables(m.t, m.store, "id/")
 }

@@ -1,49 +1,57 @@
 // SPDX-License-Identifier: MIT
 
-package mq
+package mq_test
 
 import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
-	"reflect"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/protomsg/testpb/openpb"
+	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/internal/testlevel"
+	"github.com/troupe-go/troupe/mq"
+	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/server"
 )
 
-// calls counts the calls of Work functions.
+// calls counts the calls of the functions of consumer groups, as "GROUP TEXT".
 type calls struct {
 	mu    sync.Mutex
 	count map[string]int
 }
 
-// work joins a group whose calls are counted as "label text".
-func (c *calls) work(w *world, label, group, event string, do func(context.Context) error) {
-	require.NoError(w.t, Work(w.queue, group, event, func(ctx context.Context, e entry) error {
+// work joins a group. do may be nil.
+func (c *calls) work(s *server.Server, group, event string, do func(context.Context, entry) error) {
+	err := mq.Work(queueOf(s), group, event, func(ctx context.Context, e entry) error {
 		c.mu.Lock()
 		if c.count == nil {
 			c.count = make(map[string]int)
 		}
-		c.count[label+" "+e.Text]++
+		c.count[group+" "+e.Text]++
 		c.mu.Unlock()
 		if do == nil {
 			return nil
 		}
-		return do(ctx)
-	}))
+		return do(ctx, e)
+	})
+	if err != nil {
+		panic(err)
+	}
 }
 
-func (c *calls) take() map[string]int {
+// takeAfter sleeps, and then returns the calls since the last take.
+func (c *calls) takeAfter(d time.Duration) map[string]int {
+	time.Sleep(d)
+	synctest.Wait()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	count := c.count
@@ -51,187 +59,204 @@ func (c *calls) take() map[string]int {
 	return count
 }
 
-func (w *world) emit(event, text string) {
-	require.NoError(w.t, w.try("a", entry{Event: true, To: event, Text: text}))
+func once(keys []string) map[string]int {
+	count := make(map[string]int)
+	for _, key := range keys {
+		count[key] = 1
+	}
+	return count
 }
 
-// TestWorkStartsAtItsCall: a group gets the events published right after Work, and none from before.
-func TestWorkStartsAtItsCall(t *testing.T) {
-	inVirtualTime(t, func(t *testing.T) {
+func (w *world) publishAll(name string, texts []string) {
+	for _, text := range texts {
+		w.publish(name, entry{Text: text})
+		synctest.Wait()
+	}
+}
+
+func TestGroupGetsTheEventsSinceItsFirstWork(t *testing.T) {
+	inWorld(t, mq.Config{}, func(t *testing.T, w *world) {
 		var c calls
-		w := newWorld(t, Config{})
-		w.setup = func() { c.work(w, "early", "early", "tick", nil) }
-		w.start().emit("tick", "1")
-		time.Sleep(5 * time.Second)
-		c.work(w, "late", "late", "tick", nil)
-		w.emit("tick", "2")
-		time.Sleep(5 * time.Second)
-		require.Equal(t, map[string]int{"early 1": 1, "early 2": 1, "late 2": 1}, c.take())
+		w.setup = func(_ int, s *server.Server) { c.work(s, "early", "tick", nil) }
+		w.start().publish("tick", entry{Text: "1"})
+		w.publish("other", entry{Text: "other"})
+		time.Sleep(time.Second)
+		c.work(w.server(), "late", "tick", nil)
+		w.publish("tick", entry{Text: "2"})
+		require.Equal(t, map[string]int{"early 1": 1, "early 2": 1, "late 2": 1}, c.takeAfter(moment))
+
+		w.stop()
+		texts := numbered("", 300) // more than the queue keeps in memory
+		w.start().publishAll("tick", texts)
+		require.Equal(t, once(numbered("early ", 300)), c.takeAfter(time.Second))
+		c.work(w.server(), "late", "tick", nil)
+		require.Equal(t, once(numbered("late ", 300)), c.takeAfter(time.Minute))
+		wantEmptyTables(t, w.store)
 	})
 }
 
-// TestSlowWorkRunsOnce: events that wait for a free slot do not use up their time.
-func TestSlowWorkRunsOnce(t *testing.T) {
-	inVirtualTime(t, func(t *testing.T) {
+func TestEventsWaitForAFreeSlotWithoutUsingTheirTime(t *testing.T) {
+	inWorld(t, mq.Config{}, func(t *testing.T, w *world) {
 		var c calls
-		w := newWorld(t, Config{}).start()
-		c.work(w, "slow", "slow", "tick", func(ctx context.Context) error {
-			sleep(ctx, nil, 25*time.Second)
+		c.work(w.start().server(), "slow", "tick", func(ctx context.Context, _ entry) error {
+			sleep.For(ctx, 25*time.Second)
 			return ctx.Err()
 		})
-		want := make(map[string]int)
-		for i := range 3 * workAtOnce {
-			w.emit("tick", fmt.Sprint(i))
-			want[fmt.Sprint("slow ", i)] = 1
-		}
-		time.Sleep(3 * time.Minute)
-		require.Equal(t, want, c.take())
+		w.publishAll("tick", numbered("", 48))
+		require.Equal(t, once(numbered("slow ", 16)), c.takeAfter(time.Second))
+		require.Equal(t, once(numbered("slow ", 48)[16:]), c.takeAfter(3*time.Minute))
 	})
 }
 
-// TestConsumerNames: distinct groups, events and programs never share a consumer, and a consumer that an
-// older version created keeps its events.
-func TestConsumerNames(t *testing.T) {
-	inVirtualTime(t, func(t *testing.T) {
+func TestNamesOfGroupsAndEvents(t *testing.T) {
+	inWorld(t, mq.Config{}, func(t *testing.T, w *world) {
 		var c calls
-		w := newWorld(t, Config{Programs: map[string]Program{"p-c": {Events: []string{"c", "c"}}}}).start()
-		s := w.stream()
-		_, err := s.events.CreateConsumer(t.Context(), jetstream.ConsumerConfig{
-			Durable: "a-b-c", FilterSubject: "game.*.*.event.c", DeliverPolicy: jetstream.DeliverNewPolicy, AckPolicy: jetstream.AckExplicitPolicy,
-		})
-		require.NoError(t, err)
-		w.emit("c", "old")
-		time.Sleep(time.Second)
-		longest := strings.Repeat("e", troupe.MaxEventName)
-		c.work(w, "1", "a", "b-c", nil)
-		c.work(w, "2", "a-b", "c", nil)
-		c.work(w, "3", "p", "c", nil)
-		c.work(w, "4", strings.Repeat("g", 5000), longest, nil)
+		s, longGroup, longest := w.start().server(), strings.Repeat("g", 5000), strings.Repeat("e", troupe.MaxEventName)
+		c.work(s, "a", "b-c", nil)
+		c.work(s, "a-b", "c", nil)
+		c.work(s, longGroup, longest, nil)
 		for _, event := range []string{"b-c", "c", longest} {
-			w.emit(event, event[:1])
+			w.publish(event, entry{Text: event[:1]})
 		}
-		time.Sleep(5 * time.Second)
-		require.Equal(t, map[string]int{"1 b": 1, "2 old": 1, "2 c": 1, "3 c": 1, "4 e": 1}, c.take())
-		program, err := s.events.Consumer(t.Context(), "p-c")
-		require.NoError(t, err)
-		require.EqualValues(t, 2, program.CachedInfo().NumPending)
-
-		require.ErrorIs(t, w.try("a", entry{Event: true, To: longest + "e"}), troupe.ErrBadArguments)
-		require.ErrorIs(t, Work(w.queue, "g", longest+"e", func(context.Context, entry) error { return nil }), ErrConfig)
-		w.stop()
-		w.cfg.Programs = map[string]Program{"a-b-c": {Events: []string{"other"}}, "p-c": {Events: []string{"other"}}}
-		program, err = w.start().stream().events.Consumer(t.Context(), "p-c")
-		require.NoError(t, err)
-		require.Equal(t, []string{"game.*.*.event.other"}, program.CachedInfo().Config.FilterSubjects)
-		require.Contains(t, w.problem(faultProgram).Cause, "rename the program")
+		require.Equal(t, map[string]int{"a b": 1, "a-b c": 1, longGroup + " e": 1}, c.takeAfter(moment))
+		for group, event := range map[string]string{"": "tick", "a.b": "tick", "a": "", "b": "a b", "c": longest + "e"} {
+			require.ErrorIs(t, mq.Work(w.queue(), group, event, func(context.Context, entry) error { return nil }), mq.ErrConfig)
+			require.ErrorIs(t, w.queue().RemoveGroup(t.Context(), group, event), mq.ErrConfig)
+		}
 	})
 }
 
-// TestFailedEventIsDeadLetter: an operator sees it, and sends it again to its group only.
-func TestFailedEventIsDeadLetter(t *testing.T) {
-	inVirtualTime(t, func(t *testing.T) {
-		var c calls
-		w := newWorld(t, Config{Tries: 3}).start()
-		w.faults.Store("mailer", handlerFails)
-		c.work(w, "ranking", "ranking", "tick", nil)
-		c.work(w, "mailer", "mailer", "tick", func(context.Context) error {
-			if w.faultOf("mailer") == handlerFails {
-				return errors.New("no mail server")
-			}
-			return nil
-		})
-		w.emit("tick", "1")
-		time.Sleep(time.Minute)
-		require.Equal(t, map[string]int{"mailer 1": 3, "ranking 1": 1}, c.take())
-		dead := w.dead()
-		require.Len(t, dead, 1)
-		require.Equal(t, []string{"consumer mailer-tick", "tick", "no mail server"}, []string{dead[0].Actor, dead[0].Method, dead[0].Reason})
-		w.faults.Clear()
-		require.NoError(t, w.queue.SendAgain(t.Context(), dead[0].Number))
-		time.Sleep(time.Minute)
-		require.Equal(t, map[string]int{"mailer 1": 1}, c.take())
-		require.Empty(t, w.dead())
-	})
-}
-
-// TestExpiringEvents: events that a stopped group or program would lose, by age or by size, become dead
-// letters first. Those of a removed group do not.
-func TestExpiringEvents(t *testing.T) {
-	testlevel.Long(t, "much traffic over minutes of virtual time")
-	for name, cfg := range map[string]Config{"age": {KeepEvents: time.Minute}, "size": {MaxBytes: 4 << 20}} {
-		t.Run(name, func(t *testing.T) {
-			inVirtualTime(t, func(t *testing.T) {
+func TestFailedEventIsADeadLetterOfItsGroup(t *testing.T) {
+	for reason, fault := range map[string]func(context.Context) error{
+		errBug.Error():              func(context.Context) error { return errBug },
+		"an error without a text":   func(context.Context) error { return errors.New("") },
+		"panic: no mail server":     func(context.Context) error { panic("no mail server") },
+		"context deadline exceeded": func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() },
+	} {
+		t.Run(reason, func(t *testing.T) {
+			inWorld(t, mq.Config{Tries: 3}, func(t *testing.T, w *world) {
 				var c calls
-				cfg.Programs = map[string]Program{"shop": {Events: []string{"tick"}}}
-				w := newWorld(t, cfg).start()
-				c.work(w, "", "stopped", "tick", nil)
-				c.work(w, "", "removed", "tick", nil)
-				time.Sleep(5 * time.Second)
-				w.stop()
-				w.start().stream()
-				require.NoError(t, w.queue.RemoveGroup(t.Context(), "removed", "tick"))
-				c.work(w, "running", "running", "tick", nil)
-				for range 100 {
-					w.emit("tick", "")
-				}
-				for range 100 {
-					require.NoError(t, w.try("a", entry{Event: true, To: "other", Padding: make([]byte, 15<<10)}))
-					time.Sleep(time.Second)
-				}
-				// A check notes the age of the events, and a later one purges them. Each can be one period late.
-				time.Sleep(2 * applyEvery)
-				require.Zero(t, w.stream().countIn(t, w.stream().events, "game.*.*.event.tick"))
-				dead := make(map[string]int)
-				for _, d := range w.dead() {
-					dead[d.Consumer]++
-				}
-				require.Equal(t, map[string]int{"stopped-tick": 100, "shop": 100}, dead)
-				require.Equal(t, map[string]int{"running ": 100}, c.take())
-				require.NotZero(t, w.problem(faultBehind))
-				require.Zero(t, w.problem(faultDropped))
+				w.faults.Store("mailer", failing)
+				c.work(w.start().server(), "ranking", "tick", nil)
+				c.work(w.server(), "mailer", "tick", func(ctx context.Context, _ entry) error {
+					if w.fault("mailer") != nil {
+						return fault(ctx)
+					}
+					return nil
+				})
+				w.publish("tick", entry{Text: "1"})
+				require.Equal(t, map[string]int{"mailer 1": 3, "ranking 1": 1}, c.takeAfter(2*time.Minute))
+				dead := w.dead()
+				require.Len(t, dead, 1)
+				require.Equal(t, mq.DeadLetter{
+					Number: dead[0].Number, At: dead[0].At, Consumer: "mailer", Actor: "consumer mailer", Method: "tick",
+					From: "ledger/publisher", Reason: reason, Tries: 3, Args: []byte(`{"Text":"1"}`), JSON: true,
+				}, dead[0])
+
+				w.faults.Clear()
+				require.NoError(t, w.queue().SendAgain(t.Context(), dead[0].Number))
+				require.Equal(t, map[string]int{"mailer 1": 1}, c.takeAfter(time.Minute))
+				wantEmptyTables(t, w.store)
 			})
 		})
 	}
 }
 
-// TestEventsExpireWhenDeadLettersAreFull: the loss is reported, and half of the stream stays free for messages.
-func TestEventsExpireWhenDeadLettersAreFull(t *testing.T) {
-	testlevel.Landing(t, "a simulation")
-	inVirtualTime(t, func(t *testing.T) {
-		cfg := Config{Keep: time.Minute, MaxBytes: 1 << 20, Programs: map[string]Program{"shop": {Events: []string{"tick"}}}}
-		w := newWorld(t, cfg).start()
-		w.stream()
-		for range 50 {
-			require.NoError(t, w.try("a", entry{Event: true, To: "tick", Padding: make([]byte, 10<<10)}))
-			time.Sleep(3 * time.Second)
-		}
-		require.Contains(t, w.problem(faultDead).Cause, "events")
-		require.Contains(t, w.problem(faultDropped).Cause, "expired before consumer shop")
-		require.InDelta(t, 10, len(w.dead()), 3)
+func TestManyFailingEventsDelayNoOther(t *testing.T) {
+	testlevel.Landing(t, "much traffic")
+	inWorld(t, mq.Config{}, func(t *testing.T, w *world) {
+		var c calls
+		c.work(w.start().server(), "mailer", "tick", func(_ context.Context, e entry) error {
+			if e.Text != "valid" {
+				return errBug
+			}
+			return nil
+		})
+		w.publishAll("tick", append(numbered("", 400), "valid"))
+		require.Equal(t, 1, c.takeAfter(moment)["mailer valid"])
+		time.Sleep(time.Minute)
+		require.Contains(t, w.problem("events fail").Cause, errBug.Error())
 	})
 }
 
-// TestManyFailingEvents: they do not stop the other events of their group, and are reported.
-func TestManyFailingEvents(t *testing.T) {
-	testlevel.Long(t, "much traffic over minutes of virtual time")
-	inVirtualTime(t, func(t *testing.T) {
-		w := newWorld(t, Config{}).start()
-		var handled atomic.Bool
-		require.NoError(t, Work(w.queue, "mailer", "tick", func(_ context.Context, e entry) error {
-			if e.Text == "" {
-				return errors.New("no address")
-			}
-			handled.Store(true)
-			return nil
-		}))
-		for range jetstreamMaxAckPending + 1 {
-			w.publish("game.shop.eu.event.tick", "{}")
+func TestEventsOfAStoppedGroupExpire(t *testing.T) {
+	inWorld(t, mq.Config{KeepEvents: time.Minute}, func(t *testing.T, w *world) {
+		var c calls
+		c.work(w.start().server(), "stopped", "tick", nil)
+		c.work(w.server(), "removed", "tick", nil)
+		time.Sleep(moment)
+		w.stop()
+		c.work(w.start().server(), "running", "tick", nil)
+		w.publishAll("tick", numbered("", 70))
+		for range 2 {
+			require.NoError(t, w.queue().RemoveGroup(t.Context(), "removed", "tick"))
 		}
-		w.emit("tick", "valid")
-		time.Sleep(time.Second)
-		require.True(t, handled.Load())
-		time.Sleep(time.Minute)
-		require.Contains(t, w.problem(faultEvents).Cause, "no address")
+		require.Equal(t, once(numbered("running ", 70)), c.takeAfter(55*time.Second))
+		require.Empty(t, w.dead())
+
+		time.Sleep(30 * time.Second)
+		dead := w.dead()
+		require.Len(t, dead, 70)
+		require.Contains(t, w.problem("consumer is too far behind").Cause, "stopped")
+		require.NoError(t, w.queue().RemoveGroup(t.Context(), "stopped", "tick"))
+		require.ErrorIs(t, w.queue().SendAgain(t.Context(), dead[0].Number), mq.ErrConfig)
+		for _, d := range dead {
+			require.Equal(t, "stopped", d.Consumer)
+			require.NoError(t, w.queue().ThrowAway(t.Context(), d.Number))
+		}
+		wantEmptyTables(t, w.store)
+
+		c.work(w.server(), "removed", "tick", nil)
+		require.Empty(t, c.takeAfter(time.Second))
+	})
+}
+
+func TestEventsOfALostWorkerGoToAnother(t *testing.T) {
+	testlevel.Landing(t, "a cluster")
+	for _, fault := range []string{"crash", "stop", "crash with the queue", "stop with the queue"} {
+		t.Run(fault, func(t *testing.T) {
+			inWorld(t, mq.Config{Tries: 1}, func(t *testing.T, w *world) {
+				var c calls
+				cluster := w.startCluster(3)
+				victim := queueNodes(cluster)[0]
+				if !strings.HasSuffix(fault, "queue") {
+					victim = (victim + 1) % 3
+				}
+				c.work(cluster.Server(victim), "group", "tick", func(ctx context.Context, _ entry) error {
+					<-ctx.Done()
+					return ctx.Err()
+				})
+				time.Sleep(moment)
+				w.publishAll("tick", numbered("", 5))
+				require.Equal(t, once(numbered("group ", 5)), c.takeAfter(time.Second))
+				c.work(cluster.Server((victim+1)%3), "group", "tick", nil)
+				if strings.HasPrefix(fault, "crash") {
+					cluster.Crash(victim)
+				} else {
+					cluster.Stop(victim)
+				}
+				require.Equal(t, once(numbered("group ", 5)), c.takeAfter(15*time.Second))
+				require.Empty(t, w.dead())
+			})
+		})
+	}
+}
+
+func TestWorkDoesNothingOnAGateway(t *testing.T) {
+	inWorld(t, mq.Config{}, func(t *testing.T, w *world) {
+		const gateway = 3
+		w.configure = func(node int, cfg *server.Config) {
+			if node == gateway {
+				cfg.Cluster.Roles = []string{"gate"}
+			}
+		}
+		var c calls
+		cluster := w.startCluster(4)
+		c.work(cluster.Server(gateway), "on-gateway", "tick", nil)
+		c.work(cluster.Server(0), "group", "tick", nil)
+		w.publishAll("tick", []string{"1"})
+		require.Equal(t, once([]string{"group 1"}), c.takeAfter(2*time.Minute))
+		require.Empty(t, queueOf(cluster.Server(gateway)).Problems())
 	})
 }
 
@@ -241,24 +266,55 @@ func TestDecodingErrorsHaveNoSecrets(t *testing.T) {
 		Birth time.Time       `troupe:",secret"`
 		Codes map[string]int8 `troupe:",secret"`
 	}
-	for _, event := range []string{`{"PIN": 4711}`, `{"Birth": "4711"}`, `{"Codes": {"4711": 4711}}`} {
-		err := json.Unmarshal([]byte(event), new(reset))
-		require.ErrorContains(t, withoutSecrets(err, reflect.TypeFor[entry]()), "4711")
-		require.NotContains(t, withoutSecrets(err, reflect.TypeFor[reset]()).Error(), "4711")
+	type open struct {
+		PIN   int8
+		Birth time.Time
+		Codes map[string]int8
 	}
+	inWorld(t, mq.Config{Tries: 1}, func(t *testing.T, w *world) {
+		require.NoError(t, mq.Work(w.start().queue(), "secret", "reset", func(context.Context, reset) error { return nil }))
+		require.NoError(t, mq.Work(w.queue(), "open", "reset", func(context.Context, open) error { return nil }))
+		for _, event := range []string{`{"PIN": 4711}`, `{"Birth": "4711"}`, `{"Codes": {"4711": 4711}}`} {
+			w.publish("reset", json.RawMessage(event))
+		}
+		time.Sleep(time.Second)
+		require.Len(t, w.dead(), 6)
+		for _, d := range w.dead() {
+			require.Equal(t, d.Consumer == "open", strings.Contains(d.Reason, "4711"), d.Reason)
+		}
+	})
 }
 
-func TestEventWithEmbeddedTimeArrivesWhole(t *testing.T) {
-	inVirtualTime(t, func(t *testing.T) {
-		w := newWorld(t, Config{})
-		w.start()
-		got := make(chan serialTime, 1)
-		require.NoError(t, Work(w.queue, "stamps", "tick", func(_ context.Context, e entry) error {
-			got <- *e.Stamp
+// An event of the largest size arrives with the parts that encoding/json omits, also after a dead letter.
+func TestEventArrivesWhole(t *testing.T) {
+	inWorld(t, mq.Config{Tries: 1}, func(t *testing.T, w *world) {
+		bodies, events := make(chan json.RawMessage, 4), make(chan entry, 4)
+		require.NoError(t, mq.Work(w.start().queue(), "raw", "loot", func(_ context.Context, body json.RawMessage) error {
+			bodies <- body
 			return nil
 		}))
-		sent := serialTime{time.Now().UTC(), 7}
-		require.NoError(t, w.try("a", entry{Event: true, To: "tick", Stamp: &sent}))
-		require.Equal(t, sent, <-got)
+		require.NoError(t, mq.Work(w.queue(), "typed", "loot", func(_ context.Context, e entry) error {
+			events <- e
+			return errBug
+		}))
+		unknown := []byte{0x78, 1}
+		sent := entry{Stamp: &serialTime{time.Now().UTC(), 7}, Item: &openpb.Item{Id: 7, Sort: &openpb.Item_Potion{Potion: strings.Repeat("p", 35<<10)}}}
+		sent.Item.ProtoReflect().SetUnknown(unknown)
+		body, _ := json.Marshal(sent)
+		sent.Text = strings.Repeat("x", orm.MaxLetterBytes-len(body)-20) // with the field Serial
+		w.publish("loot", sent)
+		time.Sleep(time.Second)
+		require.NoError(t, w.queue().SendAgain(t.Context(), w.dead()[0].Number))
+		time.Sleep(time.Second)
+
+		require.Len(t, bodies, 1)
+		require.Len(t, <-bodies, orm.MaxLetterBytes)
+		require.Len(t, events, 2)
+		for range 2 {
+			got := <-events
+			require.Equal(t, sent.Stamp, got.Stamp)
+			require.Equal(t, sent.Item.GetPotion(), got.Item.GetPotion())
+			require.EqualValues(t, unknown, got.Item.ProtoReflect().GetUnknown())
+		}
 	})
 }

@@ -61,15 +61,14 @@ func startDonorCluster(t *testing.T, nodes int, defersFences bool) *donorCluster
 		Setup: func(_ int, n *troupe.Node) {
 			troupe.Provide(n, noStartingGold{})
 			troupe.Provide(n, &w.script)
+			queue, _ := server.Shared[*troupetest.Queue](server.Of(n))
+			queue.Join(n)
 		},
 		Node: func(_ int, cfg *troupe.Config) {
 			cfg.DeadLetter = func(troupe.DeadLetter) { w.deadLetters.Add(1) }
 		},
 	})
 	w.node, w.db, w.queue = c.Node(0), c.Server(0).DB(), c.Queue()
-	for i := range nodes {
-		w.queue.Join(c.Node(i))
-	}
 	return w
 }
 
@@ -80,7 +79,7 @@ func (w *donors) create(id int64) {
 	}))
 }
 
-func (w *donors) rows() []string { return slices.Sorted(maps.Keys(w.store.Tokens("donor"))) }
+func (w *donors) rows() []string { return slices.Sorted(maps.Keys(w.store.RowTokens("donor"))) }
 
 func TestUnknownActorLeavesNoRow(t *testing.T) {
 	withDonorCluster(t, func(t *testing.T, w *donorCluster) {
@@ -179,7 +178,7 @@ func TestStaleOwnerCannotWriteAfterTheRemovalOfItsRow(t *testing.T) {
 					stale, visitor := load(1), load(2)
 					visitor.run(visitor.end)
 					time.Sleep(time.Second)
-					require.Empty(t, store.memory.Tokens("player"))
+					require.Empty(t, store.memory.RowTokens("player"))
 					if isCreatedAgain {
 						require.NoError(t, load(3).saveNote("new"))
 					}
@@ -214,7 +213,7 @@ func TestRemovalIsRepeatedAndPrecedesClose(t *testing.T) {
 		time.Sleep(time.Minute)
 		last.run(last.end)
 		require.NoError(t, db.Close(t.Context()))
-		require.Empty(t, store.memory.Tokens("player"))
+		require.Empty(t, store.memory.RowTokens("player"))
 	})
 }
 
@@ -229,7 +228,7 @@ func TestStoredActorKeepsItsEmptyRows(t *testing.T) {
 			h.run(h.end)
 			time.Sleep(time.Second)
 		}
-		require.Len(t, store.memory.Tokens(itemsType.Table().Name), 1)
+		require.Len(t, store.memory.RowTokens(itemsType.Table().Name), 1)
 		require.EqualValues(t, 2, store.requests.Load(), "one read for each document, and no removal")
 	})
 }
@@ -253,6 +252,6 @@ func TestUnsavedDocumentWithHistoryKeepsItsRow(t *testing.T) {
 			})
 		}
 		time.Sleep(time.Second)
-		require.Len(t, store.Tokens("ledger"), 1, "the token orders the entries of the second owner")
+		require.Len(t, store.RowTokens("ledger"), 1, "the token orders the entries of the second owner")
 	})
 }

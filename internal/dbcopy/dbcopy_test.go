@@ -16,7 +16,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/bolt"
@@ -39,11 +38,7 @@ func newStore(t *testing.T) *testStore {
 func (*testStore) Close() error { return nil }
 
 func (*testStore) Capabilities() orm.Capabilities {
-	return orm.Capabilities{AtomicGroups: true, Inserts: true}
-}
-
-func (s *testStore) Tokens(ctx context.Context, t *orm.Table, after string, limit int) ([]orm.Row, error) {
-	return s.Find(ctx, t, orm.Query{Limit: limit, After: &orm.Position{Key: after}})
+	return orm.Capabilities{}
 }
 
 func (s *testStore) Save(ctx context.Context, groups []orm.Group) (outcomes []orm.Outcome, err error) {
@@ -101,7 +96,7 @@ func newJob(t *testing.T, source, target *testStore) *Job {
 	return &Job{
 		Source: source.open(t, "old"), Target: target.open(t, "new"),
 		Abandoned: func(target string) { t.Errorf("the copy to %s was abandoned", target) },
-		Progress:  func(Progress) {}, Finish: func(context.Context, identity.Record) error { return nil },
+		Progress:  func(Progress) {},
 	}
 }
 
