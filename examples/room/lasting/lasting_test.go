@@ -4,8 +4,8 @@ package lasting
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
+	"path/filepath"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -16,7 +16,8 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/internal/testlevel"
-	"github.com/troupe-go/troupe/orm/ormtest"
+	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/bolt"
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/troupetest"
 )
@@ -24,14 +25,16 @@ import (
 // world is a cluster of one node, in virtual time.
 type world struct {
 	*troupetest.Cluster
-	t     *testing.T
-	store *ormtest.Memory
+	t *testing.T
 }
 
 func run(t *testing.T, test func(t *testing.T, w world)) {
 	synctest.Test(t, func(t *testing.T) {
-		w := world{t: t, store: ormtest.NewMemory()}
-		w.Cluster = troupetest.Start(t, troupetest.Config{Nodes: 1, Disk: true, Store: w.store, Server: func(int) server.Config {
+		store, err := bolt.Open(filepath.Join(t.TempDir(), "game.db"), bolt.Options{NoSync: true})
+		require.NoError(t, err)
+		t.Cleanup(func() { assert.NoError(t, store.Close()) })
+		w := world{t: t}
+		w.Cluster = troupetest.Start(t, troupetest.Config{Nodes: 1, Disk: true, Store: store, Server: func(int) server.Config {
 			cfg := Config()
 			cfg.Parts = append(cfg.Parts, gate.Part(gate.PartConfig{}), server.Part{Name: "queue", Setup: joinQueue})
 			return cfg
@@ -76,13 +79,9 @@ func (w world) region(name string) RegionData {
 }
 
 // openLots counts the stored lots that have goods.
-func (w world) openLots() (lots int) {
-	for _, text := range w.store.Documents("lot") {
-		var lot struct{ Seller int64 }
-		if json.Unmarshal([]byte(text), &lot) == nil && lot.Seller != 0 {
-			lots++
-		}
-	}
+func (w world) openLots() int64 {
+	lots, err := orm.Count[LotData](w.t.Context(), w.Server(0).DB(), orm.Where("Seller", orm.Gt, int64(0)))
+	require.NoError(w.t, err)
 	return lots
 }
 
@@ -216,11 +215,8 @@ func TestAuctionHouse(t *testing.T) {
 			require.True(t, time.Now().Before(deadline), "%d lots have not ended", w.openLots())
 		}
 		time.Sleep(20 * time.Second)
-		players := w.store.Documents("player") // each Read of this store scans the table
 		for id := int64(1); id <= sellers; id++ {
-			var buyer struct{ Bag Bag }
-			require.NoError(t, json.Unmarshal([]byte(players[fmt.Sprint("player/", next(id))]), &buyer))
-			require.Equal(t, Bag{"gold": 1000 - buyout(id) + buyout(next(id)), "ore": 3, "ore2": 1}, buyer.Bag, "player %d", next(id))
+			require.Equal(t, Bag{"gold": 1000 - buyout(id) + buyout(next(id)), "ore": 3, "ore2": 1}, w.bag(next(id)), "player %d", next(id))
 		}
 	})
 }
