@@ -25,8 +25,8 @@ require (
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270110062833-bde58fcd7d4c
-	github.com/troupe-go/troupe/table/xlsx v0.0.0-20270110062833-bde58fcd7d4c
+	github.com/troupe-go/troupe v0.0.0-20270110083351-f747ad1d7d8b
+	github.com/troupe-go/troupe/table/xlsx v0.0.0-20270110083351-f747ad1d7d8b
 	golang.org/x/mod v0.44.0
 	golang.org/x/sys v0.51.0
 	golang.org/x/tools v0.54.0
