@@ -86,6 +86,7 @@ func (r GameRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay b
 // nothing after the room has ended, unless the room is paused.
 //
 // A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+// A place, and an endless room with SetKeepEmpty, only remove their players, and keep their state; see DeleteRoom.
 func (r GameRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &gameAbortRoom)
 }
@@ -107,6 +108,19 @@ func (r GameRef) SendRoomMessage(data []byte) error {
 	return roomwire.SendRoomRoomMessage(r.Handle, &gameRoomMessage, data)
 }
 
+// DeleteRoom calls the handler Game.DeleteRoom and waits for its reply.
+//
+// DeleteRoom aborts the room, and deletes its state after Rules.Keep. That is the only way to end a place, which
+// opens again with a new state at its next message. Operators need the permission "change"; the support role lacks it.
+func (r GameRef) DeleteRoom(ctx context.Context) error {
+	return roomwire.CallRoomDeleteRoom(ctx, r.Handle, &gameDeleteRoom)
+}
+
+// SendDeleteRoom sends a one-way message to Game.DeleteRoom without waiting.
+func (r GameRef) SendDeleteRoom() error {
+	return roomwire.SendRoomDeleteRoom(r.Handle, &gameDeleteRoom)
+}
+
 // gameHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type gameHandlers interface {
@@ -115,13 +129,14 @@ type gameHandlers interface {
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	DeleteRoom(ctx context.Context) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ gameHandlers = (*Game)(nil)
 
 // gameMethods lists the handlers in order of their numbers.
-var gameMethods = []troupe.AnyMethod{&gamePick, &gameBack, &gameRoomCommand, &gameAbortRoom, &gameRoomMessage}
+var gameMethods = []troupe.AnyMethod{&gamePick, &gameBack, &gameRoomCommand, &gameAbortRoom, &gameRoomMessage, &gameDeleteRoom}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Game) TroupeMethods() []troupe.AnyMethod { return gameMethods }
@@ -187,6 +202,8 @@ var gameRoomCommand = troupe.InheritedMethod{Number: 3, New: func(number int32) 
 var gameAbortRoom = troupe.InheritedMethod{Number: 4, New: roomwire.NewRoomAbortRoom}
 
 var gameRoomMessage = troupe.InheritedMethod{Number: 5, New: roomwire.NewRoomRoomMessage}
+
+var gameDeleteRoom = troupe.InheritedMethod{Number: 6, New: roomwire.NewRoomDeleteRoom}
 
 // gameCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
 func gameCommands(ctx context.Context, self any, seat room2.Seat, method int32, args []byte) ([]byte, error) {
@@ -370,7 +387,7 @@ func (r PlayerRef) SendSession(e gate.SessionEvent) error {
 //
 // Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
 // Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
-// If a match has just been found, Leave fails with matchmaking.ErrMatched.
+// While the client is connected, Leave also cancels a journey. If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r PlayerRef) Leave(ctx context.Context) error {
 	return roomwire.CallPlayerLeave(ctx, r.Handle, &playerLeave)
 }

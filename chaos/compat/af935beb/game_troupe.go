@@ -76,6 +76,7 @@ func (r ArenaRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // nothing after the room has ended, unless the room is paused.
 //
 // A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+// A place, and an endless room with SetKeepEmpty, only remove their players, and keep their state; see DeleteRoom.
 func (r ArenaRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &arenaAbortRoom)
 }
@@ -97,6 +98,19 @@ func (r ArenaRef) SendRoomMessage(data []byte) error {
 	return roomwire.SendRoomRoomMessage(r.Handle, &arenaRoomMessage, data)
 }
 
+// DeleteRoom calls the handler Arena.DeleteRoom and waits for its reply.
+//
+// DeleteRoom aborts the room, and deletes its state after Rules.Keep. That is the only way to end a place, which
+// opens again with a new state at its next message. Operators need the permission "change"; the support role lacks it.
+func (r ArenaRef) DeleteRoom(ctx context.Context) error {
+	return roomwire.CallRoomDeleteRoom(ctx, r.Handle, &arenaDeleteRoom)
+}
+
+// SendDeleteRoom sends a one-way message to Arena.DeleteRoom without waiting.
+func (r ArenaRef) SendDeleteRoom() error {
+	return roomwire.SendRoomDeleteRoom(r.Handle, &arenaDeleteRoom)
+}
+
 // arenaHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type arenaHandlers interface {
@@ -104,13 +118,14 @@ type arenaHandlers interface {
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	DeleteRoom(ctx context.Context) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ arenaHandlers = (*Arena)(nil)
 
 // arenaMethods lists the handlers in order of their numbers.
-var arenaMethods = []troupe.AnyMethod{&arenaSteer, &arenaRoomCommand, &arenaAbortRoom, &arenaRoomMessage}
+var arenaMethods = []troupe.AnyMethod{&arenaSteer, &arenaRoomCommand, &arenaAbortRoom, &arenaRoomMessage, &arenaDeleteRoom}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Arena) TroupeMethods() []troupe.AnyMethod { return arenaMethods }
@@ -149,6 +164,8 @@ var arenaRoomCommand = troupe.InheritedMethod{Number: 2, New: func(number int32)
 var arenaAbortRoom = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomAbortRoom}
 
 var arenaRoomMessage = troupe.InheritedMethod{Number: 4, New: roomwire.NewRoomRoomMessage}
+
+var arenaDeleteRoom = troupe.InheritedMethod{Number: 5, New: roomwire.NewRoomDeleteRoom}
 
 // arenaCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
 func arenaCommands(ctx context.Context, self any, seat room2.Seat, method int32, args []byte) ([]byte, error) {
@@ -353,7 +370,7 @@ func (r PlayerRef) SendRoomSend(kind string, method int32, args []byte) error {
 //
 // Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
 // Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
-// If a match has just been found, Leave fails with matchmaking.ErrMatched.
+// While the client is connected, Leave also cancels a journey. If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r PlayerRef) Leave(ctx context.Context) error {
 	return roomwire.CallPlayerLeave(ctx, r.Handle, &playerLeave)
 }
@@ -770,6 +787,7 @@ func (r PuzzleRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay
 // nothing after the room has ended, unless the room is paused.
 //
 // A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+// A place, and an endless room with SetKeepEmpty, only remove their players, and keep their state; see DeleteRoom.
 func (r PuzzleRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &puzzleAbortRoom)
 }
@@ -791,6 +809,19 @@ func (r PuzzleRef) SendRoomMessage(data []byte) error {
 	return roomwire.SendRoomRoomMessage(r.Handle, &puzzleRoomMessage, data)
 }
 
+// DeleteRoom calls the handler Puzzle.DeleteRoom and waits for its reply.
+//
+// DeleteRoom aborts the room, and deletes its state after Rules.Keep. That is the only way to end a place, which
+// opens again with a new state at its next message. Operators need the permission "change"; the support role lacks it.
+func (r PuzzleRef) DeleteRoom(ctx context.Context) error {
+	return roomwire.CallRoomDeleteRoom(ctx, r.Handle, &puzzleDeleteRoom)
+}
+
+// SendDeleteRoom sends a one-way message to Puzzle.DeleteRoom without waiting.
+func (r PuzzleRef) SendDeleteRoom() error {
+	return roomwire.SendRoomDeleteRoom(r.Handle, &puzzleDeleteRoom)
+}
+
 // puzzleHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type puzzleHandlers interface {
@@ -799,13 +830,14 @@ type puzzleHandlers interface {
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	DeleteRoom(ctx context.Context) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ puzzleHandlers = (*Puzzle)(nil)
 
 // puzzleMethods lists the handlers in order of their numbers.
-var puzzleMethods = []troupe.AnyMethod{&puzzleRoomCommand, &puzzleAbortRoom, &puzzleRoomMessage, &puzzlePlace, &puzzleNextMove}
+var puzzleMethods = []troupe.AnyMethod{&puzzleRoomCommand, &puzzleAbortRoom, &puzzleRoomMessage, &puzzlePlace, &puzzleNextMove, &puzzleDeleteRoom}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Puzzle) TroupeMethods() []troupe.AnyMethod { return puzzleMethods }
@@ -867,6 +899,8 @@ var puzzleRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32
 var puzzleAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbortRoom}
 
 var puzzleRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
+
+var puzzleDeleteRoom = troupe.InheritedMethod{Number: 6, New: roomwire.NewRoomDeleteRoom}
 
 // puzzleCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
 func puzzleCommands(ctx context.Context, self any, seat room2.Seat, method int32, args []byte) ([]byte, error) {

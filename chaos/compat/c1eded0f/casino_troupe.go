@@ -106,7 +106,7 @@ func (r PlayerRef) SendSession(e gate.SessionEvent) error {
 //
 // Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
 // Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
-// If a match has just been found, Leave fails with matchmaking.ErrMatched.
+// While the client is connected, Leave also cancels a journey. If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r PlayerRef) Leave(ctx context.Context) error {
 	return roomwire.CallPlayerLeave(ctx, r.Handle, &playerLeave)
 }
@@ -382,6 +382,7 @@ func (r TableRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // nothing after the room has ended, unless the room is paused.
 //
 // A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+// A place, and an endless room with SetKeepEmpty, only remove their players, and keep their state; see DeleteRoom.
 func (r TableRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &tableAbortRoom)
 }
@@ -403,6 +404,19 @@ func (r TableRef) SendRoomMessage(data []byte) error {
 	return roomwire.SendRoomRoomMessage(r.Handle, &tableRoomMessage, data)
 }
 
+// DeleteRoom calls the handler Table.DeleteRoom and waits for its reply.
+//
+// DeleteRoom aborts the room, and deletes its state after Rules.Keep. That is the only way to end a place, which
+// opens again with a new state at its next message. Operators need the permission "change"; the support role lacks it.
+func (r TableRef) DeleteRoom(ctx context.Context) error {
+	return roomwire.CallRoomDeleteRoom(ctx, r.Handle, &tableDeleteRoom)
+}
+
+// SendDeleteRoom sends a one-way message to Table.DeleteRoom without waiting.
+func (r TableRef) SendDeleteRoom() error {
+	return roomwire.SendRoomDeleteRoom(r.Handle, &tableDeleteRoom)
+}
+
 // tableHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type tableHandlers interface {
@@ -410,13 +424,14 @@ type tableHandlers interface {
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	DeleteRoom(ctx context.Context) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ tableHandlers = (*Table)(nil)
 
 // tableMethods lists the handlers in order of their numbers.
-var tableMethods = []troupe.AnyMethod{&tableRoomCommand, &tableAbortRoom, &tableRoomMessage, &tableMove}
+var tableMethods = []troupe.AnyMethod{&tableRoomCommand, &tableAbortRoom, &tableRoomMessage, &tableMove, &tableDeleteRoom}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Table) TroupeMethods() []troupe.AnyMethod { return tableMethods }
@@ -453,6 +468,8 @@ var tableRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32)
 var tableAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbortRoom}
 
 var tableRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
+
+var tableDeleteRoom = troupe.InheritedMethod{Number: 5, New: roomwire.NewRoomDeleteRoom}
 
 // tableCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
 func tableCommands(_ context.Context, _ any, _ room2.Seat, method int32, _ []byte) ([]byte, error) {

@@ -98,6 +98,7 @@ func (r ArenaRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // nothing after the room has ended, unless the room is paused.
 //
 // A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+// A place, and an endless room with SetKeepEmpty, only remove their players, and keep their state; see DeleteRoom.
 func (r ArenaRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &arenaAbortRoom)
 }
@@ -119,6 +120,19 @@ func (r ArenaRef) SendRoomMessage(data []byte) error {
 	return roomwire.SendRoomRoomMessage(r.Handle, &arenaRoomMessage, data)
 }
 
+// DeleteRoom calls the handler Arena.DeleteRoom and waits for its reply.
+//
+// DeleteRoom aborts the room, and deletes its state after Rules.Keep. That is the only way to end a place, which
+// opens again with a new state at its next message. Operators need the permission "change"; the support role lacks it.
+func (r ArenaRef) DeleteRoom(ctx context.Context) error {
+	return roomwire.CallRoomDeleteRoom(ctx, r.Handle, &arenaDeleteRoom)
+}
+
+// SendDeleteRoom sends a one-way message to Arena.DeleteRoom without waiting.
+func (r ArenaRef) SendDeleteRoom() error {
+	return roomwire.SendRoomDeleteRoom(r.Handle, &arenaDeleteRoom)
+}
+
 // arenaHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type arenaHandlers interface {
@@ -128,13 +142,14 @@ type arenaHandlers interface {
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	DeleteRoom(ctx context.Context) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ arenaHandlers = (*Arena)(nil)
 
 // arenaMethods lists the handlers in order of their numbers.
-var arenaMethods = []troupe.AnyMethod{&arenaKickoff, &arenaSteer, &arenaQuit, &arenaRoomCommand, &arenaAbortRoom, &arenaRoomMessage}
+var arenaMethods = []troupe.AnyMethod{&arenaKickoff, &arenaSteer, &arenaQuit, &arenaRoomCommand, &arenaAbortRoom, &arenaRoomMessage, &arenaDeleteRoom}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Arena) TroupeMethods() []troupe.AnyMethod { return arenaMethods }
@@ -221,6 +236,8 @@ var arenaRoomCommand = troupe.InheritedMethod{Number: 4, New: func(number int32)
 var arenaAbortRoom = troupe.InheritedMethod{Number: 5, New: roomwire.NewRoomAbortRoom}
 
 var arenaRoomMessage = troupe.InheritedMethod{Number: 6, New: roomwire.NewRoomRoomMessage}
+
+var arenaDeleteRoom = troupe.InheritedMethod{Number: 7, New: roomwire.NewRoomDeleteRoom}
 
 // arenaCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
 func arenaCommands(ctx context.Context, self any, seat room2.Seat, method int32, args []byte) ([]byte, error) {
@@ -355,6 +372,7 @@ func (r LoungeRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay
 // nothing after the room has ended, unless the room is paused.
 //
 // A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+// A place, and an endless room with SetKeepEmpty, only remove their players, and keep their state; see DeleteRoom.
 func (r LoungeRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &loungeAbortRoom)
 }
@@ -376,19 +394,33 @@ func (r LoungeRef) SendRoomMessage(data []byte) error {
 	return roomwire.SendRoomRoomMessage(r.Handle, &loungeRoomMessage, data)
 }
 
+// DeleteRoom calls the handler Lounge.DeleteRoom and waits for its reply.
+//
+// DeleteRoom aborts the room, and deletes its state after Rules.Keep. That is the only way to end a place, which
+// opens again with a new state at its next message. Operators need the permission "change"; the support role lacks it.
+func (r LoungeRef) DeleteRoom(ctx context.Context) error {
+	return roomwire.CallRoomDeleteRoom(ctx, r.Handle, &loungeDeleteRoom)
+}
+
+// SendDeleteRoom sends a one-way message to Lounge.DeleteRoom without waiting.
+func (r LoungeRef) SendDeleteRoom() error {
+	return roomwire.SendRoomDeleteRoom(r.Handle, &loungeDeleteRoom)
+}
+
 // loungeHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type loungeHandlers interface {
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	DeleteRoom(ctx context.Context) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ loungeHandlers = (*Lounge)(nil)
 
 // loungeMethods lists the handlers in order of their numbers.
-var loungeMethods = []troupe.AnyMethod{&loungeRoomCommand, &loungeAbortRoom, &loungeRoomMessage}
+var loungeMethods = []troupe.AnyMethod{&loungeRoomCommand, &loungeAbortRoom, &loungeRoomMessage, &loungeDeleteRoom}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Lounge) TroupeMethods() []troupe.AnyMethod { return loungeMethods }
@@ -400,6 +432,8 @@ var loungeRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32
 var loungeAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbortRoom}
 
 var loungeRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
+
+var loungeDeleteRoom = troupe.InheritedMethod{Number: 4, New: roomwire.NewRoomDeleteRoom}
 
 // loungeCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
 func loungeCommands(_ context.Context, _ any, _ room2.Seat, method int32, _ []byte) ([]byte, error) {
@@ -477,6 +511,7 @@ func (r MatchRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // nothing after the room has ended, unless the room is paused.
 //
 // A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+// A place, and an endless room with SetKeepEmpty, only remove their players, and keep their state; see DeleteRoom.
 func (r MatchRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &matchAbortRoom)
 }
@@ -498,6 +533,19 @@ func (r MatchRef) SendRoomMessage(data []byte) error {
 	return roomwire.SendRoomRoomMessage(r.Handle, &matchRoomMessage, data)
 }
 
+// DeleteRoom calls the handler Match.DeleteRoom and waits for its reply.
+//
+// DeleteRoom aborts the room, and deletes its state after Rules.Keep. That is the only way to end a place, which
+// opens again with a new state at its next message. Operators need the permission "change"; the support role lacks it.
+func (r MatchRef) DeleteRoom(ctx context.Context) error {
+	return roomwire.CallRoomDeleteRoom(ctx, r.Handle, &matchDeleteRoom)
+}
+
+// SendDeleteRoom sends a one-way message to Match.DeleteRoom without waiting.
+func (r MatchRef) SendDeleteRoom() error {
+	return roomwire.SendRoomDeleteRoom(r.Handle, &matchDeleteRoom)
+}
+
 // matchHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type matchHandlers interface {
@@ -506,13 +554,14 @@ type matchHandlers interface {
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	DeleteRoom(ctx context.Context) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ matchHandlers = (*Match)(nil)
 
 // matchMethods lists the handlers in order of their numbers.
-var matchMethods = []troupe.AnyMethod{&matchMove, &matchSaveMove, &matchRoomCommand, &matchAbortRoom, &matchRoomMessage}
+var matchMethods = []troupe.AnyMethod{&matchMove, &matchSaveMove, &matchRoomCommand, &matchAbortRoom, &matchRoomMessage, &matchDeleteRoom}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Match) TroupeMethods() []troupe.AnyMethod { return matchMethods }
@@ -586,6 +635,8 @@ var matchRoomCommand = troupe.InheritedMethod{Number: 3, New: func(number int32)
 var matchAbortRoom = troupe.InheritedMethod{Number: 4, New: roomwire.NewRoomAbortRoom}
 
 var matchRoomMessage = troupe.InheritedMethod{Number: 5, New: roomwire.NewRoomRoomMessage}
+
+var matchDeleteRoom = troupe.InheritedMethod{Number: 6, New: roomwire.NewRoomDeleteRoom}
 
 // matchCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
 func matchCommands(ctx context.Context, self any, seat room2.Seat, method int32, args []byte) ([]byte, error) {
@@ -772,7 +823,7 @@ func (r PlayerRef) SendSession(e gate.SessionEvent) error {
 //
 // Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
 // Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
-// If a match has just been found, Leave fails with matchmaking.ErrMatched.
+// While the client is connected, Leave also cancels a journey. If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r PlayerRef) Leave(ctx context.Context) error {
 	return roomwire.CallPlayerLeave(ctx, r.Handle, &playerLeave)
 }

@@ -74,6 +74,7 @@ func (r ContestRef) SendRoomCommand(pass int64, method int32, args []byte, oneWa
 // nothing after the room has ended, unless the room is paused.
 //
 // A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+// A place, and an endless room with SetKeepEmpty, only remove their players, and keep their state; see DeleteRoom.
 func (r ContestRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &contestAbortRoom)
 }
@@ -95,6 +96,19 @@ func (r ContestRef) SendRoomMessage(data []byte) error {
 	return roomwire.SendRoomRoomMessage(r.Handle, &contestRoomMessage, data)
 }
 
+// DeleteRoom calls the handler Contest.DeleteRoom and waits for its reply.
+//
+// DeleteRoom aborts the room, and deletes its state after Rules.Keep. That is the only way to end a place, which
+// opens again with a new state at its next message. Operators need the permission "change"; the support role lacks it.
+func (r ContestRef) DeleteRoom(ctx context.Context) error {
+	return roomwire.CallRoomDeleteRoom(ctx, r.Handle, &contestDeleteRoom)
+}
+
+// SendDeleteRoom sends a one-way message to Contest.DeleteRoom without waiting.
+func (r ContestRef) SendDeleteRoom() error {
+	return roomwire.SendRoomDeleteRoom(r.Handle, &contestDeleteRoom)
+}
+
 // contestHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type contestHandlers interface {
@@ -102,13 +116,14 @@ type contestHandlers interface {
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	DeleteRoom(ctx context.Context) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ contestHandlers = (*Contest)(nil)
 
 // contestMethods lists the handlers in order of their numbers.
-var contestMethods = []troupe.AnyMethod{&contestJudge, &contestRoomCommand, &contestAbortRoom, &contestRoomMessage}
+var contestMethods = []troupe.AnyMethod{&contestJudge, &contestRoomCommand, &contestAbortRoom, &contestRoomMessage, &contestDeleteRoom}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Contest) TroupeMethods() []troupe.AnyMethod { return contestMethods }
@@ -138,6 +153,8 @@ var contestRoomCommand = troupe.InheritedMethod{Number: 2, New: func(number int3
 var contestAbortRoom = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomAbortRoom}
 
 var contestRoomMessage = troupe.InheritedMethod{Number: 4, New: roomwire.NewRoomRoomMessage}
+
+var contestDeleteRoom = troupe.InheritedMethod{Number: 5, New: roomwire.NewRoomDeleteRoom}
 
 // contestCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
 func contestCommands(_ context.Context, _ any, _ room2.Seat, method int32, _ []byte) ([]byte, error) {
@@ -319,7 +336,7 @@ func (r ExhibitorRef) SendSession(e gate.SessionEvent) error {
 //
 // Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
 // Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
-// If a match has just been found, Leave fails with matchmaking.ErrMatched.
+// While the client is connected, Leave also cancels a journey. If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r ExhibitorRef) Leave(ctx context.Context) error {
 	return roomwire.CallPlayerLeave(ctx, r.Handle, &exhibitorLeave)
 }

@@ -104,6 +104,7 @@ func (r BoothRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // nothing after the room has ended, unless the room is paused.
 //
 // A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+// A place, and an endless room with SetKeepEmpty, only remove their players, and keep their state; see DeleteRoom.
 func (r BoothRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &boothAbortRoom)
 }
@@ -125,6 +126,19 @@ func (r BoothRef) SendRoomMessage(data []byte) error {
 	return roomwire.SendRoomRoomMessage(r.Handle, &boothRoomMessage, data)
 }
 
+// DeleteRoom calls the handler Booth.DeleteRoom and waits for its reply.
+//
+// DeleteRoom aborts the room, and deletes its state after Rules.Keep. That is the only way to end a place, which
+// opens again with a new state at its next message. Operators need the permission "change"; the support role lacks it.
+func (r BoothRef) DeleteRoom(ctx context.Context) error {
+	return roomwire.CallRoomDeleteRoom(ctx, r.Handle, &boothDeleteRoom)
+}
+
+// SendDeleteRoom sends a one-way message to Booth.DeleteRoom without waiting.
+func (r BoothRef) SendDeleteRoom() error {
+	return roomwire.SendRoomDeleteRoom(r.Handle, &boothDeleteRoom)
+}
+
 // boothHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type boothHandlers interface {
@@ -134,13 +148,14 @@ type boothHandlers interface {
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	DeleteRoom(ctx context.Context) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ boothHandlers = (*Booth)(nil)
 
 // boothMethods lists the handlers in order of their numbers.
-var boothMethods = []troupe.AnyMethod{&boothRoomCommand, &boothAbortRoom, &boothRoomMessage, &boothTake, &boothAnnounce, &boothTell}
+var boothMethods = []troupe.AnyMethod{&boothRoomCommand, &boothAbortRoom, &boothRoomMessage, &boothTake, &boothAnnounce, &boothTell, &boothDeleteRoom}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Booth) TroupeMethods() []troupe.AnyMethod { return boothMethods }
@@ -219,6 +234,8 @@ var boothRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32)
 var boothAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbortRoom}
 
 var boothRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
+
+var boothDeleteRoom = troupe.InheritedMethod{Number: 7, New: roomwire.NewRoomDeleteRoom}
 
 // boothCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
 func boothCommands(ctx context.Context, self any, seat room2.Seat, method int32, args []byte) ([]byte, error) {
@@ -352,7 +369,7 @@ func (r GuestRef) SendSession(e gate.SessionEvent) error {
 //
 // Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
 // Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
-// If a match has just been found, Leave fails with matchmaking.ErrMatched.
+// While the client is connected, Leave also cancels a journey. If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r GuestRef) Leave(ctx context.Context) error {
 	return roomwire.CallPlayerLeave(ctx, r.Handle, &guestLeave)
 }

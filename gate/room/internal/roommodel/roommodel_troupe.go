@@ -615,6 +615,7 @@ func (r RaceRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay b
 // nothing after the room has ended, unless the room is paused.
 //
 // A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+// A place, and an endless room with SetKeepEmpty, only remove their players, and keep their state; see DeleteRoom.
 func (r RaceRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &raceAbortRoom)
 }
@@ -634,6 +635,19 @@ func (r RaceRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) {
 // SendRoomMessage sends a one-way message to Race.RoomMessage without waiting.
 func (r RaceRef) SendRoomMessage(data []byte) error {
 	return roomwire.SendRoomRoomMessage(r.Handle, &raceRoomMessage, data)
+}
+
+// DeleteRoom calls the handler Race.DeleteRoom and waits for its reply.
+//
+// DeleteRoom aborts the room, and deletes its state after Rules.Keep. That is the only way to end a place, which
+// opens again with a new state at its next message. Operators need the permission "change"; the support role lacks it.
+func (r RaceRef) DeleteRoom(ctx context.Context) error {
+	return roomwire.CallRoomDeleteRoom(ctx, r.Handle, &raceDeleteRoom)
+}
+
+// SendDeleteRoom sends a one-way message to Race.DeleteRoom without waiting.
+func (r RaceRef) SendDeleteRoom() error {
+	return roomwire.SendRoomDeleteRoom(r.Handle, &raceDeleteRoom)
 }
 
 // Step calls the handler Race.Step and waits for its reply.
@@ -694,6 +708,7 @@ type raceHandlers interface {
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	DeleteRoom(ctx context.Context) error
 	Step(ctx context.Context, a0 room2.Seat) error
 	Move(ctx context.Context, a0 room2.Seat, number int64) (int64, error)
 	Count(ctx context.Context, a0 room2.Seat, series int64, index int32) error
@@ -704,7 +719,7 @@ type raceHandlers interface {
 var _ raceHandlers = (*Race)(nil)
 
 // raceMethods lists the handlers in order of their numbers.
-var raceMethods = []troupe.AnyMethod{&raceRoomCommand, &raceAbortRoom, &raceRoomMessage, &raceStep, &raceMove, &raceBump, &raceCount}
+var raceMethods = []troupe.AnyMethod{&raceRoomCommand, &raceAbortRoom, &raceRoomMessage, &raceStep, &raceMove, &raceBump, &raceCount, &raceDeleteRoom}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Race) TroupeMethods() []troupe.AnyMethod { return raceMethods }
@@ -716,6 +731,8 @@ var raceRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32) 
 var raceAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbortRoom}
 
 var raceRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
+
+var raceDeleteRoom = troupe.InheritedMethod{Number: 8, New: roomwire.NewRoomDeleteRoom}
 
 type raceStepArgs struct {
 	A0 room2.Seat `troupe:"1"`
@@ -991,6 +1008,7 @@ func (r TableRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // nothing after the room has ended, unless the room is paused.
 //
 // A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+// A place, and an endless room with SetKeepEmpty, only remove their players, and keep their state; see DeleteRoom.
 func (r TableRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &tableAbortRoom)
 }
@@ -1010,6 +1028,19 @@ func (r TableRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) 
 // SendRoomMessage sends a one-way message to Table.RoomMessage without waiting.
 func (r TableRef) SendRoomMessage(data []byte) error {
 	return roomwire.SendRoomRoomMessage(r.Handle, &tableRoomMessage, data)
+}
+
+// DeleteRoom calls the handler Table.DeleteRoom and waits for its reply.
+//
+// DeleteRoom aborts the room, and deletes its state after Rules.Keep. That is the only way to end a place, which
+// opens again with a new state at its next message. Operators need the permission "change"; the support role lacks it.
+func (r TableRef) DeleteRoom(ctx context.Context) error {
+	return roomwire.CallRoomDeleteRoom(ctx, r.Handle, &tableDeleteRoom)
+}
+
+// SendDeleteRoom sends a one-way message to Table.DeleteRoom without waiting.
+func (r TableRef) SendDeleteRoom() error {
+	return roomwire.SendRoomDeleteRoom(r.Handle, &tableDeleteRoom)
 }
 
 // Step calls the handler Table.Step and waits for its reply.
@@ -1057,6 +1088,7 @@ type tableHandlers interface {
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	DeleteRoom(ctx context.Context) error
 	Step(ctx context.Context, a0 room2.Seat) error
 	Move(ctx context.Context, a0 room2.Seat, number int64) (int64, error)
 	Count(ctx context.Context, a0 room2.Seat, series int64, index int32) error
@@ -1066,7 +1098,7 @@ type tableHandlers interface {
 var _ tableHandlers = (*Table)(nil)
 
 // tableMethods lists the handlers in order of their numbers.
-var tableMethods = []troupe.AnyMethod{&tableRoomCommand, &tableAbortRoom, &tableRoomMessage, &tableStep, &tableMove, &tableCount}
+var tableMethods = []troupe.AnyMethod{&tableRoomCommand, &tableAbortRoom, &tableRoomMessage, &tableStep, &tableMove, &tableCount, &tableDeleteRoom}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Table) TroupeMethods() []troupe.AnyMethod { return tableMethods }
@@ -1078,6 +1110,8 @@ var tableRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32)
 var tableAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbortRoom}
 
 var tableRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
+
+var tableDeleteRoom = troupe.InheritedMethod{Number: 7, New: roomwire.NewRoomDeleteRoom}
 
 type tableStepArgs struct {
 	A0 room2.Seat `troupe:"1"`
@@ -1304,6 +1338,7 @@ func (r TownRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay b
 // nothing after the room has ended, unless the room is paused.
 //
 // A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+// A place, and an endless room with SetKeepEmpty, only remove their players, and keep their state; see DeleteRoom.
 func (r TownRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &townAbortRoom)
 }
@@ -1325,6 +1360,19 @@ func (r TownRef) SendRoomMessage(data []byte) error {
 	return roomwire.SendRoomRoomMessage(r.Handle, &townRoomMessage, data)
 }
 
+// DeleteRoom calls the handler Town.DeleteRoom and waits for its reply.
+//
+// DeleteRoom aborts the room, and deletes its state after Rules.Keep. That is the only way to end a place, which
+// opens again with a new state at its next message. Operators need the permission "change"; the support role lacks it.
+func (r TownRef) DeleteRoom(ctx context.Context) error {
+	return roomwire.CallRoomDeleteRoom(ctx, r.Handle, &townDeleteRoom)
+}
+
+// SendDeleteRoom sends a one-way message to Town.DeleteRoom without waiting.
+func (r TownRef) SendDeleteRoom() error {
+	return roomwire.SendRoomDeleteRoom(r.Handle, &townDeleteRoom)
+}
+
 // Copy calls the handler Town.Copy and waits for its reply.
 //
 // Copy returns the whole state.
@@ -1344,6 +1392,7 @@ type townHandlers interface {
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	DeleteRoom(ctx context.Context) error
 	Copy(ctx context.Context) (TownState, error)
 }
 
@@ -1351,7 +1400,7 @@ type townHandlers interface {
 var _ townHandlers = (*Town)(nil)
 
 // townMethods lists the handlers in order of their numbers.
-var townMethods = []troupe.AnyMethod{&townRoomCommand, &townAbortRoom, &townRoomMessage, &townCopy}
+var townMethods = []troupe.AnyMethod{&townRoomCommand, &townAbortRoom, &townRoomMessage, &townCopy, &townDeleteRoom}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Town) TroupeMethods() []troupe.AnyMethod { return townMethods }
@@ -1363,6 +1412,8 @@ var townRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32) 
 var townAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbortRoom}
 
 var townRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
+
+var townDeleteRoom = troupe.InheritedMethod{Number: 5, New: roomwire.NewRoomDeleteRoom}
 
 type townCopyReply struct {
 	R0 TownState `troupe:"1"`

@@ -136,6 +136,7 @@ func (r DuelRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay b
 // nothing after the room has ended, unless the room is paused.
 //
 // A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+// A place, and an endless room with SetKeepEmpty, only remove their players, and keep their state; see DeleteRoom.
 func (r DuelRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &duelAbortRoom)
 }
@@ -157,6 +158,19 @@ func (r DuelRef) SendRoomMessage(data []byte) error {
 	return roomwire.SendRoomRoomMessage(r.Handle, &duelRoomMessage, data)
 }
 
+// DeleteRoom calls the handler Duel.DeleteRoom and waits for its reply.
+//
+// DeleteRoom aborts the room, and deletes its state after Rules.Keep. That is the only way to end a place, which
+// opens again with a new state at its next message. Operators need the permission "change"; the support role lacks it.
+func (r DuelRef) DeleteRoom(ctx context.Context) error {
+	return roomwire.CallRoomDeleteRoom(ctx, r.Handle, &duelDeleteRoom)
+}
+
+// SendDeleteRoom sends a one-way message to Duel.DeleteRoom without waiting.
+func (r DuelRef) SendDeleteRoom() error {
+	return roomwire.SendRoomDeleteRoom(r.Handle, &duelDeleteRoom)
+}
+
 // duelHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type duelHandlers interface {
@@ -169,13 +183,14 @@ type duelHandlers interface {
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	DeleteRoom(ctx context.Context) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ duelHandlers = (*Duel)(nil)
 
 // duelMethods lists the handlers in order of their numbers.
-var duelMethods = []troupe.AnyMethod{&duelSteer, &duelPick, &duelPot, &duelSay, &duelBid, &duelRig, &duelRoomCommand, &duelAbortRoom, &duelRoomMessage}
+var duelMethods = []troupe.AnyMethod{&duelSteer, &duelPick, &duelPot, &duelSay, &duelBid, &duelRig, &duelRoomCommand, &duelAbortRoom, &duelRoomMessage, &duelDeleteRoom}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Duel) TroupeMethods() []troupe.AnyMethod { return duelMethods }
@@ -361,6 +376,8 @@ var duelRoomCommand = troupe.InheritedMethod{Number: 7, New: func(number int32) 
 var duelAbortRoom = troupe.InheritedMethod{Number: 8, New: roomwire.NewRoomAbortRoom}
 
 var duelRoomMessage = troupe.InheritedMethod{Number: 9, New: roomwire.NewRoomRoomMessage}
+
+var duelDeleteRoom = troupe.InheritedMethod{Number: 10, New: roomwire.NewRoomDeleteRoom}
 
 // duelCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
 func duelCommands(ctx context.Context, self any, seat room2.Seat, method int32, args []byte) ([]byte, error) {

@@ -61,6 +61,7 @@ func (r MatchRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // nothing after the room has ended, unless the room is paused.
 //
 // A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+// A place, and an endless room with SetKeepEmpty, only remove their players, and keep their state; see DeleteRoom.
 func (r MatchRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &matchAbortRoom)
 }
@@ -82,19 +83,33 @@ func (r MatchRef) SendRoomMessage(data []byte) error {
 	return roomwire.SendRoomRoomMessage(r.Handle, &matchRoomMessage, data)
 }
 
+// DeleteRoom calls the handler Match.DeleteRoom and waits for its reply.
+//
+// DeleteRoom aborts the room, and deletes its state after Rules.Keep. That is the only way to end a place, which
+// opens again with a new state at its next message. Operators need the permission "change"; the support role lacks it.
+func (r MatchRef) DeleteRoom(ctx context.Context) error {
+	return roomwire.CallRoomDeleteRoom(ctx, r.Handle, &matchDeleteRoom)
+}
+
+// SendDeleteRoom sends a one-way message to Match.DeleteRoom without waiting.
+func (r MatchRef) SendDeleteRoom() error {
+	return roomwire.SendRoomDeleteRoom(r.Handle, &matchDeleteRoom)
+}
+
 // matchHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type matchHandlers interface {
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	DeleteRoom(ctx context.Context) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ matchHandlers = (*Match)(nil)
 
 // matchMethods lists the handlers in order of their numbers.
-var matchMethods = []troupe.AnyMethod{&matchRoomCommand, &matchAbortRoom, &matchRoomMessage}
+var matchMethods = []troupe.AnyMethod{&matchRoomCommand, &matchAbortRoom, &matchRoomMessage, &matchDeleteRoom}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Match) TroupeMethods() []troupe.AnyMethod { return matchMethods }
@@ -106,6 +121,8 @@ var matchRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32)
 var matchAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbortRoom}
 
 var matchRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
+
+var matchDeleteRoom = troupe.InheritedMethod{Number: 4, New: roomwire.NewRoomDeleteRoom}
 
 // matchCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
 func matchCommands(_ context.Context, _ any, _ room2.Seat, method int32, _ []byte) ([]byte, error) {
@@ -753,6 +770,7 @@ func (r TableRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // nothing after the room has ended, unless the room is paused.
 //
 // A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+// A place, and an endless room with SetKeepEmpty, only remove their players, and keep their state; see DeleteRoom.
 func (r TableRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &tableAbortRoom)
 }
@@ -772,6 +790,19 @@ func (r TableRef) RoomMessage(ctx context.Context, data []byte) ([]byte, error) 
 // SendRoomMessage sends a one-way message to Table.RoomMessage without waiting.
 func (r TableRef) SendRoomMessage(data []byte) error {
 	return roomwire.SendRoomRoomMessage(r.Handle, &tableRoomMessage, data)
+}
+
+// DeleteRoom calls the handler Table.DeleteRoom and waits for its reply.
+//
+// DeleteRoom aborts the room, and deletes its state after Rules.Keep. That is the only way to end a place, which
+// opens again with a new state at its next message. Operators need the permission "change"; the support role lacks it.
+func (r TableRef) DeleteRoom(ctx context.Context) error {
+	return roomwire.CallRoomDeleteRoom(ctx, r.Handle, &tableDeleteRoom)
+}
+
+// SendDeleteRoom sends a one-way message to Table.DeleteRoom without waiting.
+func (r TableRef) SendDeleteRoom() error {
+	return roomwire.SendRoomDeleteRoom(r.Handle, &tableDeleteRoom)
 }
 
 // Wager calls the handler Table.Wager and waits for its reply.
@@ -903,6 +934,7 @@ type tableHandlers interface {
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	DeleteRoom(ctx context.Context) error
 	Wager(ctx context.Context, seat room2.Seat, player int64, chips int64) error
 	TakeBack(ctx context.Context, seat room2.Seat, player int64) error
 	Score(ctx context.Context, seat room2.Seat, player int64, points int64) error
@@ -918,7 +950,7 @@ type tableHandlers interface {
 var _ tableHandlers = (*Table)(nil)
 
 // tableMethods lists the handlers in order of their numbers.
-var tableMethods = []troupe.AnyMethod{&tableRoomCommand, &tableAbortRoom, &tableRoomMessage, &tableWager, &tableFumble, &tableBanNext, &tableAdmit, &tableUnseat, &tableAddChips, &tableBet, &tableTakeBack, &tableScore}
+var tableMethods = []troupe.AnyMethod{&tableRoomCommand, &tableAbortRoom, &tableRoomMessage, &tableWager, &tableFumble, &tableBanNext, &tableAdmit, &tableUnseat, &tableAddChips, &tableBet, &tableTakeBack, &tableScore, &tableDeleteRoom}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Table) TroupeMethods() []troupe.AnyMethod { return tableMethods }
@@ -930,6 +962,8 @@ var tableRoomCommand = troupe.InheritedMethod{Number: 1, New: func(number int32)
 var tableAbortRoom = troupe.InheritedMethod{Number: 2, New: roomwire.NewRoomAbortRoom}
 
 var tableRoomMessage = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomRoomMessage}
+
+var tableDeleteRoom = troupe.InheritedMethod{Number: 13, New: roomwire.NewRoomDeleteRoom}
 
 type tableWagerArgs struct {
 	Seat   room2.Seat `troupe:"1"`

@@ -74,6 +74,7 @@ func (r ArenaRef) SendRoomCommand(pass int64, method int32, args []byte, oneWay 
 // nothing after the room has ended, unless the room is paused.
 //
 // A working room with Rules.Endless and Rules.Result gives ordinary results instead, unless it has Rules.Finish or is a match.
+// A place, and an endless room with SetKeepEmpty, only remove their players, and keep their state; see DeleteRoom.
 func (r ArenaRef) AbortRoom(ctx context.Context) error {
 	return roomwire.CallRoomAbortRoom(ctx, r.Handle, &arenaAbortRoom)
 }
@@ -95,6 +96,19 @@ func (r ArenaRef) SendRoomMessage(data []byte) error {
 	return roomwire.SendRoomRoomMessage(r.Handle, &arenaRoomMessage, data)
 }
 
+// DeleteRoom calls the handler Arena.DeleteRoom and waits for its reply.
+//
+// DeleteRoom aborts the room, and deletes its state after Rules.Keep. That is the only way to end a place, which
+// opens again with a new state at its next message. Operators need the permission "change"; the support role lacks it.
+func (r ArenaRef) DeleteRoom(ctx context.Context) error {
+	return roomwire.CallRoomDeleteRoom(ctx, r.Handle, &arenaDeleteRoom)
+}
+
+// SendDeleteRoom sends a one-way message to Arena.DeleteRoom without waiting.
+func (r ArenaRef) SendDeleteRoom() error {
+	return roomwire.SendRoomDeleteRoom(r.Handle, &arenaDeleteRoom)
+}
+
 // arenaHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type arenaHandlers interface {
@@ -102,13 +116,14 @@ type arenaHandlers interface {
 	RoomCommand(ctx context.Context, pass int64, method int32, args []byte, oneWay bool) ([]byte, error)
 	AbortRoom(ctx context.Context) error
 	RoomMessage(ctx context.Context, data []byte) ([]byte, error)
+	DeleteRoom(ctx context.Context) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ arenaHandlers = (*Arena)(nil)
 
 // arenaMethods lists the handlers in order of their numbers.
-var arenaMethods = []troupe.AnyMethod{&arenaRoomCommand, &arenaAbortRoom, &arenaRoomMessage, &arenaWalk}
+var arenaMethods = []troupe.AnyMethod{&arenaRoomCommand, &arenaAbortRoom, &arenaRoomMessage, &arenaWalk, &arenaDeleteRoom}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Arena) TroupeMethods() []troupe.AnyMethod { return arenaMethods }
@@ -148,6 +163,8 @@ var arenaRoomCommand = troupe.InheritedMethod{Number: 2, New: func(number int32)
 var arenaAbortRoom = troupe.InheritedMethod{Number: 3, New: roomwire.NewRoomAbortRoom}
 
 var arenaRoomMessage = troupe.InheritedMethod{Number: 4, New: roomwire.NewRoomRoomMessage}
+
+var arenaDeleteRoom = troupe.InheritedMethod{Number: 6, New: roomwire.NewRoomDeleteRoom}
 
 // arenaCommands is the room.Commands of the kind. It replaces any seat in args with the caller's seat.
 func arenaCommands(ctx context.Context, self any, seat room2.Seat, method int32, args []byte) ([]byte, error) {
@@ -333,7 +350,7 @@ func (r PlayerRef) SendSession(e gate.SessionEvent) error {
 //
 // Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
 // Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
-// If a match has just been found, Leave fails with matchmaking.ErrMatched.
+// While the client is connected, Leave also cancels a journey. If a match has just been found, Leave fails with matchmaking.ErrMatched.
 func (r PlayerRef) Leave(ctx context.Context) error {
 	return roomwire.CallPlayerLeave(ctx, r.Handle, &playerLeave)
 }

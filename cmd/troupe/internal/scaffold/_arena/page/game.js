@@ -143,7 +143,7 @@ export class PlayerClient {
   }
   /** Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is
    * Gone, and gets its result; in a paused room, only after the pause. A party's search ends for all its members. The player stays in its party.
-   * If a match has just been found, Leave fails with matchmaking.ErrMatched. */
+   * While the client is connected, Leave also cancels a journey. If a match has just been found, Leave fails with matchmaking.ErrMatched. */
   async leave() {
     const reply = await this.caller.call(7, encodePlayerLeaveArgs({}), this.route);
     decodePlayerLeaveReply(reply);
