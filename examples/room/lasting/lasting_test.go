@@ -5,7 +5,6 @@ package lasting
 import (
 	"context"
 	"fmt"
-	"path/filepath"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -17,7 +16,6 @@ import (
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/internal/testlevel"
 	"github.com/troupe-go/troupe/orm"
-	"github.com/troupe-go/troupe/orm/bolt"
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/troupetest"
 )
@@ -30,11 +28,8 @@ type world struct {
 
 func run(t *testing.T, test func(t *testing.T, w world)) {
 	synctest.Test(t, func(t *testing.T) {
-		store, err := bolt.Open(filepath.Join(t.TempDir(), "game.db"), bolt.Options{NoSync: true})
-		require.NoError(t, err)
-		t.Cleanup(func() { assert.NoError(t, store.Close()) })
 		w := world{t: t}
-		w.Cluster = troupetest.Start(t, troupetest.Config{Nodes: 1, Disk: true, Store: store, Server: func(int) server.Config {
+		w.Cluster = troupetest.Start(t, troupetest.Config{Nodes: 1, Disk: true, Server: func(int) server.Config {
 			cfg := Config()
 			cfg.Parts = append(cfg.Parts, gate.Part(gate.PartConfig{}), server.Part{Name: "queue", Setup: joinQueue})
 			return cfg
