@@ -413,3 +413,30 @@ func TestStoredFormat(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, string(want), stored.String())
 }
+
+func TestFormat1Opens(t *testing.T) {
+	text, err := os.ReadFile("testdata/format1.txt")
+	require.NoError(t, err)
+	ctx, tables := t.Context(), newTables(ormtest.NewMemory())
+	require.NoError(t, tables.create(ctx))
+	var firstCommit orm.Group
+	for line := range strings.Lines(string(text)) {
+		fields := strings.SplitN(strings.TrimSpace(line), " ", 4)
+		if fields[1] == headKey(0) && len(firstCommit) > 0 {
+			break
+		}
+		firstCommit = append(firstCommit, orm.Write{Table: &orm.Table{Name: fields[0]}, Key: fields[1], Schema: 1, Data: []byte(fields[3]), Mode: orm.Insert})
+	}
+	_, err = tables.store.Save(ctx, []orm.Group{firstCommit})
+	require.NoError(t, err)
+
+	w, h, err := tables.fence(ctx, 0, orm.FirstToken(troupe.Fence{}, 1))
+	require.NoError(t, err)
+	s, err := w.load(ctx, h, time.Now())
+	require.NoError(t, err)
+	require.Equal(t, 1, s.findGroup("analytics", "level-up").Waiting)
+	require.True(t, s.receipts.has("player/1", 101))
+	want := troupe.Arrival{At: troupe.Mark{Era: 7, Seq: 2}, Method: "Give", Args: []byte{8, 1}}
+	require.Equal(t, want, s.journal.segments[0].entries[0].arrival(h.Era))
+	require.True(t, s.hasRecent(troupe.Name("guild", "red")))
+}
