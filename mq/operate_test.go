@@ -52,6 +52,7 @@ func TestPage(t *testing.T) {
 		w.wantResponse("GET queue/dead", "", http.StatusOK, errBug.Error())
 		w.wantResponse("GET queue/dead?from=x", "", http.StatusBadRequest, "want a number")
 		w.wantResponse("POST queue/again", `{"number":`, http.StatusBadRequest, "")
+		w.wantResponse("POST queue/again", "{}", http.StatusBadRequest, "number of a dead letter")
 
 		dead := w.dead()
 		retried, discarded := fmt.Sprintf(`{"number": %d, "why": "fixed"}`, dead[0].Number), fmt.Sprintf(`{"number": %d}`, dead[1].Number)

@@ -100,6 +100,10 @@ func (q *Queue) serveAct(w http.ResponseWriter, r *http.Request, do string, act 
 		admin.WriteError(w, err)
 		return
 	}
+	if body.Number == 0 {
+		admin.WriteError(w, fmt.Errorf("%w: number: want the number of a dead letter", troupe.ErrBadArguments))
+		return
+	}
 	about := admin.Act{Right: admin.Change, Do: do, Detail: fmt.Sprint("dead letter ", body.Number), Why: body.Why}
 	if list, err := q.DeadLetters(r.Context(), body.Number, 1); err == nil && len(list) > 0 && list[0].Number == body.Number {
 		about.Ref, about.Method = list[0].To, list[0].Method

@@ -242,6 +242,23 @@ func TestEventsOfALostWorkerGoToAnother(t *testing.T) {
 	}
 }
 
+func TestBlockedGroupIsReported(t *testing.T) {
+	inWorld(t, mq.Config{}, func(t *testing.T, w *world) {
+		var c calls
+		unblock := make(chan struct{})
+		defer close(unblock)
+		c.work(w.start().server(), "blocked", "tick", func(context.Context, entry) error {
+			<-unblock
+			return nil
+		})
+		w.publishAll("tick", numbered("", 20))
+		time.Sleep(time.Minute)
+		require.Contains(t, w.problem("consumer blocks").Cause, "group blocked")
+		time.Sleep(30 * time.Minute)
+		require.Contains(t, w.problem("consumer is too far behind").Cause, "20 events tick of the group blocked wait")
+	})
+}
+
 func TestWorkDoesNothingOnAGateway(t *testing.T) {
 	inWorld(t, mq.Config{}, func(t *testing.T, w *world) {
 		const gateway = 3

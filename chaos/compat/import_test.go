@@ -124,7 +124,7 @@ func TestImportIsRequired(t *testing.T) {
 		defer h.finish(nil)
 		cfg := s.standalone(h)
 		cfg.DB.FormerKinds = map[string]string{"hero": "knight"}
-		command := fmt.Sprintf(" -data %s -former-kinds hero=knight\n", s.dir)
+		command := fmt.Sprintf(" -data %s -former-kinds hero=knight$", s.dir)
 		require.Regexp(t, `import-queue -db '?postgres://\S+`+command, refusalOf(t, cfg))
 	})
 	t.Run("voters", func(t *testing.T) {

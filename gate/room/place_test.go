@@ -156,7 +156,7 @@ func TestPlaceOpensForAClient(t *testing.T) {
 		require.NoError(t, w.connect(1).Sit(t.Context(), "casino", "low~2"))
 		require.NoError(t, w.connect(2).Look(t.Context(), "casino", "map0"))
 		requireRefused(t, w.connect(3).Sit(t.Context(), "casino", "map10"), room.ErrNoRoom)
-		assert.Len(t, w.store.Tokens("casino"), 2, "an unknown key leaves no row")
+		assert.Len(t, w.store.RowTokens("casino"), 2, "an unknown key leaves no row")
 	})
 }
 

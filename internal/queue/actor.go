@@ -146,13 +146,17 @@ func (o *operation[A, R]) run(ctx context.Context, p *partition, args *A) (resul
 	return o.serve(p, ctx, args)
 }
 
-// call runs the operation on a partition, on whichever node that is. It blocks.
+// call runs the operation on a partition, on whichever node that is. It also works while this node stops. It blocks.
 func (o *operation[A, R]) call(ctx context.Context, q *Queue, partition int, args A) (R, error) {
+	return o.callFrom(ctx, q, q.node.WhileDraining(), partition, args)
+}
+
+func (o *operation[A, R]) callFrom(ctx context.Context, q *Queue, from troupe.Caller, partition int, args A) (R, error) {
 	if p := q.local[partition].Load(); p != nil {
 		return o.run(ctx, p, &args)
 	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	result, err := troupe.Invoke(ctx, troupe.HandleOf(q.node.WhileDraining(), actorOf(partition)), o.method, single[A]{args})
+	result, err := troupe.Invoke(ctx, troupe.HandleOf(from, actorOf(partition)), o.method, single[A]{args})
 	return result.Value, err
 }

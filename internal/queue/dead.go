@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/errorlog"
 )
 
@@ -108,7 +109,7 @@ func (p *partition) discardAll(ctx context.Context, numbers []uint64) error {
 	return errors.Join(errs...)
 }
 
-// Resolve retries or discards a dead letter, in one commit. It fails with ErrNoLetter or ErrNotReady, and blocks.
+// Resolve retries or discards a dead letter, in one commit. It fails with ErrNoLetter if there is none. It blocks.
 func (q *Queue) Resolve(ctx context.Context, number uint64, retry bool) error {
 	list, err := q.DeadLetters(ctx, number, 1)
 	if err != nil {
@@ -119,7 +120,7 @@ func (q *Queue) Resolve(ctx context.Context, number uint64, retry bool) error {
 	}
 	d := &list[0]
 	if retry && d.Message.To.IsZero() && d.Group == "" {
-		return fmt.Errorf("%w: %d has no receiver and can only be discarded: %s", ErrNoLetter, number, d.Reason)
+		return fmt.Errorf("%w: dead letter %d has no receiver and can only be discarded: %s", troupe.ErrBadArguments, number, d.Reason)
 	}
 	var response resolveResponse
 	err = q.atPartitionOf(d.Message.To, func(partition int) (_ routed, err error) {

@@ -375,6 +375,7 @@ func (gs *groups) expireGroup(ctx context.Context, g *group, s *subscription) er
 	for {
 		loans, err := gs.lend(ctx, ctx, g, maxReady, hasExpired)
 		if err != nil || len(loans) == 0 {
+			gs.reportDelay(g, s)
 			return err
 		}
 		for _, l := range loans {
@@ -383,6 +384,21 @@ func (gs *groups) expireGroup(ctx context.Context, g *group, s *subscription) er
 				return err
 			}
 		}
+	}
+}
+
+// behindAfter is the age of an unhandled event at which its group is reported, long before the event expires.
+const behindAfter = 30 * time.Minute
+
+func (gs *groups) reportDelay(g *group, s *subscription) {
+	var age time.Duration
+	gs.mu.Lock()
+	if len(g.ready) > 0 {
+		age = time.Since(time.UnixMicro(g.ready[0].stored))
+	}
+	gs.mu.Unlock()
+	if age > behindAfter {
+		gs.p.q.problems.report(faultBehind, fmt.Errorf("%d events %.100s of the group %.100s wait, the next one for %v", s.Waiting, s.Event, s.Group, age.Round(time.Minute)))
 	}
 }
 

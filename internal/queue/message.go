@@ -32,7 +32,7 @@ type Message struct {
 	// Trace and Proto are those of troupe.Letter.
 	Trace string `troupe:"11"`
 	Proto string `troupe:"12,secret"`
-	// Invalid is why no actor can receive the message, which then becomes a dead letter at once.
+	// Invalid is why the message must not be delivered. It then becomes a dead letter at once.
 	Invalid string `troupe:"13"`
 	// ID makes the log refuse another message with the same ID for Config.Keep. Both must have the same receiver.
 	ID string `troupe:"14"`

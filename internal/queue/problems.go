@@ -52,6 +52,7 @@ var (
 	faultPartition   = fault{what: "partition cannot start", remedy: "check the database and the cluster", after: 30 * time.Second}
 	faultReceivers   = fault{what: "receivers fail", remedy: "fix the handler or the activation; the queue page lists the actors", after: time.Minute}
 	faultEvents      = fault{what: "events fail", remedy: "fix the function of the consumer group", lasts: 6 * time.Minute}
+	faultBlocked     = fault{what: "consumer blocks", remedy: "make the function of the consumer group return when its context ends", lasts: time.Hour}
 	faultConsumer    = fault{what: "consumer unavailable", remedy: "check the database and the cluster", after: time.Minute, lasts: requestTimeout + 5*time.Second}
 	faultBehind      = fault{what: "consumer is too far behind", remedy: `start or speed up its workers, or remove it with the command "queue remove-group"`, lasts: time.Hour}
 )

@@ -5,6 +5,7 @@
 package queue
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -157,14 +158,11 @@ func (q *Queue) Submit(ctx context.Context, messages ...Message) error {
 	messages = slices.Clone(messages)
 	for i := range messages {
 		m := &messages[i]
-		if err := q.Check(m); err != nil && m.Invalid == "" {
-			m.Invalid = err.Error()
-		}
-		m.To, m.Origin = q.storedName(m.To), shorten(m.Origin, maxText)
-		if m.Invalid != "" {
-			m.To, m.Invalid = troupe.Ref{}, shorten(m.Invalid, maxText)
+		if err := q.Check(m); err != nil { // any other invalid message keeps its receiver, for a retry
+			m.To, m.Invalid = troupe.Ref{}, cmp.Or(m.Invalid, err.Error())
 			m.Method, m.Args = shorten(m.Method, MaxMethod), m.Args[:min(len(m.Args), MaxArgs)]
 		}
+		m.To, m.Origin, m.Invalid = q.storedName(m.To), shorten(m.Origin, maxText), shorten(m.Invalid, maxText)
 	}
 	_, err := q.byPartition(messages, func(partition int, share []Message) (routed, error) {
 		return submitOp.call(ctx, q, partition, submitRequest{share})

@@ -201,7 +201,7 @@ var errNoGroup = errors.New("its consumer group has been removed")
 // retryDead replaces a stored dead letter with a new message.
 func (s *state) retryDead(d *DeadLetter, now time.Time) error {
 	m := d.Message
-	m.Imported, m.Stored = ImportedOffset{}, now.UnixMicro()
+	m.Imported, m.Invalid, m.Stored = ImportedOffset{}, "", now.UnixMicro()
 	group := s.findGroup(d.Group, m.Method)
 	if m.isEvent() && group == nil {
 		return errNoGroup

@@ -127,7 +127,7 @@ func (w *worker) pull(id uint64) error {
 	for range free - 1 {
 		w.slots <- struct{}{}
 	}
-	response, err := pullOp.call(q.ctx, q, 0, pullRequest{id, q.node.Name(), free})
+	response, err := pullOp.callFrom(q.ctx, q, q.node, 0, pullRequest{id, q.node.Name(), free}) // a node that stops takes no events
 	for range free - len(response.Loans) {
 		<-w.slots
 	}
@@ -148,7 +148,11 @@ func (w *worker) handle(id uint64, l *loan) {
 	parent, _ := troupe.ParseTraceparent(l.Message.Trace)
 	ctx, cancel := context.WithTimeout(q.ctx, workTime)
 	ctx, end := troupe.StartSpan(ctx, q.node, troupe.SpanInfo{Kind: troupe.SpanProcess, Method: w.event, Parent: parent})
+	overdue := time.AfterFunc(lendTime, func() {
+		q.problems.report(faultBlocked, fmt.Errorf("group %.100s, event %.100s: a call has not returned within %v", w.group, w.event, lendTime))
+	})
 	err := w.call(ctx, &l.Message)
+	overdue.Stop()
 	end(err)
 	cancel()
 	if q.ctx.Err() != nil {

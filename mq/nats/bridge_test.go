@@ -156,6 +156,37 @@ func TestInvalidMessages(t *testing.T) {
 	for i, c := range cases {
 		assert.Contains(t, dead[i].Reason, c[1])
 	}
+	require.ErrorIs(t, g.queue().SendAgain(t.Context(), dead[2].Number), troupe.ErrBadArguments)
+	require.NoError(t, g.queue().SendAgain(t.Context(), dead[1].Number), "an operator may allow the message of a stranger")
+	g.expectTexts(1, "valid", "invalid")
+}
+
+func TestRestoreOfTheDatabase(t *testing.T) {
+	t.Parallel()
+	b, live := newBroker(t).start(), t.TempDir()
+	g := startGame(t, b, live)
+	b.shop()
+	b.send(1, "before")
+	g.expectTexts(1, "before")
+	g.stop()
+	backups := []string{t.TempDir(), t.TempDir()}
+	for _, backup := range backups {
+		require.NoError(t, os.CopyFS(backup, os.DirFS(live)))
+	}
+	g = startGame(t, b, live)
+	b.send(1, "after", "last")
+	g.expectTexts(1, "before", "after", "last")
+	g.stop()
+
+	g = startGame(t, b, backups[0])
+	g.expectTexts(1, "before", "after", "last")
+	g.stop()
+	require.NotContains(t, g.log.String(), "are missing")
+
+	b.update("game", func(c *jetstream.StreamConfig) { c.MaxMsgs, c.Discard = 1, jetstream.DiscardOld })
+	g = startGame(t, b, backups[1])
+	g.expectTexts(1, "before", "last")
+	require.Contains(t, g.log.String(), "messages of programs are missing")
 }
 
 // TestStreamsLoseData checks that no new message or event vanishes, and that no old message arrives again.

@@ -18,6 +18,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/errorlog"
 	"github.com/troupe-go/troupe/internal/queue"
 	"github.com/troupe-go/troupe/internal/sleep"
 	"github.com/troupe-go/troupe/mq/internal/natsmsg"
@@ -29,6 +30,9 @@ const (
 	maxBatch, maxBatchBytes = 64, 1 << 20
 	// trimEvery is also the longest wait for a message.
 	trimEvery = 5 * time.Second
+	// keepMessages is how long a submitted message stays in the stream. After a restore of the database, the reader
+	// submits those again that the backup lacks.
+	keepMessages = 7 * 24 * time.Hour
 )
 
 // readerActor is the singleton that chooses the reader's node.
@@ -124,10 +128,20 @@ func (r *reading) open(ctx context.Context) error {
 			c.DeliverPolicy, c.OptStartSeq = jetstream.DeliverByStartSequencePolicy, max(position.Seq, maxBatch)-maxBatch+1
 		case err != nil && !errors.Is(err, jetstream.ErrMsgNotFound):
 			return err
+		default:
+			r.reportGap(position.Seq + 1)
 		}
 	}
 	r.consumer, err = r.stream.CreateConsumer(ctx, c)
 	return err
+}
+
+// reportGap logs an error if the stream no longer has the message that the queue expects next.
+func (r *reading) reportGap(next uint64) {
+	if first := r.stream.CachedInfo().State.FirstSeq; first > next {
+		r.repeats.Error(r.node.Logger(), "nats: messages of programs are missing", "stream", r.cfg.Name, "from", next, "to", first-1, errorlog.DataLoss,
+			"remedy", "the database was restored from an old backup, or the stream was purged; let the programs send these messages again")
+	}
 }
 
 // step submits the next messages, if any arrive within trimEvery.
@@ -230,8 +244,8 @@ func (r *reading) verify(ctx context.Context, isIdle bool) error {
 	return nil
 }
 
-// trimMessages deletes the submitted messages, except the last one. They stay for the duplicate window if there is
-// room, because a server that restarts knows only the IDs of the messages that it has.
+// trimMessages deletes the submitted messages after keepMessages, except the last one. It deletes the older half of
+// them when the stream is half full.
 func (r *reading) trimMessages(ctx context.Context) error {
 	info, err := r.stream.Info(ctx)
 	if err != nil || r.last.seq <= info.State.FirstSeq {
@@ -240,10 +254,12 @@ func (r *reading) trimMessages(ctx context.Context) error {
 	if len(r.marks) == 0 || r.marks[len(r.marks)-1].seq != r.last.seq {
 		r.marks = append(r.marks, r.last)
 	}
-	isHalfFull := info.Config.MaxBytes > 0 && int64(info.State.Bytes) > info.Config.MaxBytes/2
 	var keep uint64
-	for len(r.marks) > 0 && (isHalfFull || time.Since(r.marks[0].stored) > info.Config.Duplicates) {
-		keep, r.marks = r.marks[0].seq, r.marks[1:]
+	if info.Config.MaxBytes > 0 && int64(info.State.Bytes) > info.Config.MaxBytes/2 {
+		keep = (info.State.FirstSeq + r.last.seq + 1) / 2
+	}
+	for len(r.marks) > 0 && time.Since(r.marks[0].stored) > keepMessages {
+		keep, r.marks = max(keep, r.marks[0].seq), r.marks[1:]
 	}
 	if keep <= info.State.FirstSeq {
 		return nil

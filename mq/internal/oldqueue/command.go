@@ -60,8 +60,8 @@ func (d *Database) Refusal(s Site) error {
 		words = append(words, "-name", name)
 	}
 	words = append(words, "-former-kinds", quote(formatKinds(s.FormerKinds)))
-	return fmt.Errorf("%w. Stop all nodes, and run:\n\n\t%s\n\n%sIf the queue's files are lost, add -accept-loss. "+
-		"docs/operate/import-queue.md shows how to build this command", queue.ErrNotImported, strings.Join(words, " "), note)
+	return fmt.Errorf("%w; see docs/operate/import-queue.md. %sIf the queue's files are lost, add -accept-loss. Stop all nodes, and run: %s",
+		queue.ErrNotImported, note, strings.Join(words, " "))
 }
 
 func formatKinds(former map[string]string) string {
