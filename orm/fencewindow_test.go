@@ -29,6 +29,13 @@ type windowStore struct {
 
 func (s *windowStore) Close() error { return nil }
 
+// Capabilities makes the DB send the same requests as it would send the store itself.
+func (s *windowStore) Capabilities() orm.Capabilities {
+	can := s.FenceLater.Capabilities()
+	can.Self = nil
+	return can
+}
+
 func (s *windowStore) Install(ctx context.Context, fences []orm.Install) ([]orm.Outcome, error) {
 	select {
 	case <-s.allow:
