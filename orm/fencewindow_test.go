@@ -36,6 +36,9 @@ func (s *windowStore) Capabilities() orm.Capabilities {
 	return can
 }
 
+// Purge keeps unused rows, because the model decides when a row is removed.
+func (s *windowStore) Purge(context.Context, *orm.Table, []orm.Row) error { return nil }
+
 func (s *windowStore) Install(ctx context.Context, fences []orm.Install) ([]orm.Outcome, error) {
 	select {
 	case <-s.allow:
@@ -203,6 +206,7 @@ func (w *windowWorld) load() *windowOwner {
 	w.owners = append(w.owners, o) // to be closed, whatever happens
 	o.hero = &hero{owner: newOwner(1, generation, epoch)}
 	o.doc.Use(o.db)
+	hasRow := len(w.memory.RowTokens("player")) == 1
 	loaded := make(chan error, 1)
 	go o.run(func() { loaded <- o.doc.Load(context.Background(), o) })
 	synctest.Wait()
@@ -213,7 +217,7 @@ func (w *windowWorld) load() *windowOwner {
 	if err != nil || !slices.Equal(o.doc.Data.Notes, w.notes) {
 		w.t.Fatalf("load: got %v, %v, want %v", o.doc.Data.Notes, err, w.notes)
 	}
-	if foundNothing := len(o.view) == 0; w.shortLived && foundNothing { // the load has written its fence
+	if foundNothing := len(o.view) == 0; foundNothing && (w.shortLived || hasRow) { // the load has written its fence
 		o.pending, o.view, w.owner = false, slices.Clone(w.notes), o
 		w.version++
 	}
