@@ -166,6 +166,8 @@ func clientError(err error) error {
 	case code == troupe.CodeUser && user != 0:
 		text = strings.ReplaceAll(innerCall.ReplaceAllString(text, ""), troupe.ErrNotCommitted.Error()+": ", "")
 		return &StatusError{Code: uint32(code), User: user, Text: text}
+	case txn.RolledBack(err) && errors.Is(err, troupe.ErrTooLarge): // a repetition would fail again
+		return clientError(troupe.ErrTooLarge)
 	case txn.RolledBack(err):
 		return fmt.Errorf("%w: %w", errNotDone.because(err), err)
 	case hasNotRun(err) && errors.Is(cause, troupe.ErrBusy):

@@ -20,7 +20,13 @@ import (
 	"github.com/troupe-go/troupe/troupetest"
 )
 
-type customerData struct{ Gold int64 }
+type customerData struct {
+	Gold  int64
+	Goods []byte
+}
+
+// buysTooMuch is the code with which Buy exceeds the size of a document.
+const buysTooMuch = -1
 
 type customer struct {
 	troupe.Actor
@@ -34,7 +40,9 @@ func (c *customer) Buy(ctx context.Context, code int32) error {
 	defer cancel()
 	return troupe.RunAtomic(ctx, c, func(context.Context) error {
 		c.doc.Data.Gold--
-		if code != 0 {
+		if code == buysTooMuch {
+			c.doc.Data.Goods = make([]byte, 2<<20)
+		} else if code != 0 {
 			return &troupe.UserError{Code: code, Text: "sold out"}
 		}
 		return nil
@@ -43,12 +51,14 @@ func (c *customer) Buy(ctx context.Context, code int32) error {
 
 func TestStatusOfAnAtomicHandler(t *testing.T) {
 	timeout, _, _ := troupe.EncodeError(troupe.ErrTimeout)
+	tooLarge, _, _ := troupe.EncodeError(troupe.ErrTooLarge)
 	for name, c := range map[string]struct {
 		code int32
 		save error
 		want *StatusError
 	}{
 		"error of the handler": {code: 7, want: &StatusError{Code: uint32(troupe.CodeUser), User: 7}},
+		"full document":        {code: buysTooMuch, want: &StatusError{Code: uint32(tooLarge)}},
 		"refused save":         {save: orm.ErrRefused, want: errNotDone},
 		"unknown outcome":      {save: errors.New("connection lost"), want: &StatusError{Code: uint32(timeout)}},
 	} {

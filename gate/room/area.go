@@ -25,7 +25,8 @@ import (
 type Area[V any] struct {
 	// Grid divides the map into cells, and sets how many of them a client sees.
 	Grid live.Grid
-	// Values yields all values of the area, as pointers into the state and not to copies. A stable order is faster than that of a map.
+	// Values yields all values of the area, as pointers into the state and not to copies, such as a loop variable.
+	// A stable order is faster than that of a map.
 	//
 	// A value must keep its address, so store it in a []*V and not in a []V. The area refuses a pointer into the
 	// elements of a slice of the state: it logs an error, and clients receive neither that value nor its events.
@@ -39,6 +40,7 @@ type Area[V any] struct {
 	// Vision is optional, and gives fog of war. It calls see for each circle in which the player of a seat sees, such as
 	// those around its hero, its base and its marches. The player receives the values in these circles and its Center,
 	// and no others; see live.Space.WatchCircles. Center may then be omitted. Each player costs a separate push per tick.
+	// Vision is not called for a player who is Gone, which sees no values, or after the Rules.Result of a seat.
 	Vision func(seat Seat, see func(x, y, radius float32))
 	// Camera returns the position around which a spectator sees the cells. Without Camera, spectators see no values.
 	Camera func(spectator troupe.Ref) (x, y float32)
@@ -182,7 +184,10 @@ func (a *Area[V]) placePlayers() {
 		case a.Vision == nil:
 			a.values.space.Watch(center, v.Viewer) // it ignores the handle 0, and a repetition
 			v.isWatching = center != 0
-		case v.hasSeat:
+		case !v.hasSeat || d.Members[i].Status == Gone:
+		case d.Members[i].isDecided(): // the room has ended, and the player keeps its last circles
+			v.isWatching = true
+		default:
 			a.circles = a.circles[:0]
 			a.Vision(seat, a.see)
 			a.values.space.WatchCircles(center, a.circles, v.Viewer)

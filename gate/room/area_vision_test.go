@@ -111,3 +111,14 @@ func TestVisionNeedsNoCenter(t *testing.T) {
 		require.Equal(t, map[int64][2]float32{1: {5, 5}}, ann.sees())
 	})
 }
+
+func TestGonePlayerHasNoVision(t *testing.T) {
+	var z zone
+	inRing(t, 1, withVision(z.script()), func(t *testing.T, w *ringWorld) {
+		ann, bob := w.pair()
+		z.do(w, bob, func(r *cards.Ring) { addFighter(r, 11, 90, 90) })
+		require.Contains(t, ann.sees(), int64(11))
+		z.do(w, bob, func(r *cards.Ring) { r.RemovePlayer(0) })
+		require.Empty(t, ann.sees())
+	})
+}

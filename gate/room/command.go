@@ -63,7 +63,7 @@ func Dispatch(ctx context.Context, self any, commands Commands, pass int64, meth
 		err = r.checkFloats(method, args)
 	}
 	if err == nil {
-		reply, err = r.runCommand(seat, method, func() ([]byte, error) { return commands(ctx, self, seat, method, args) })
+		reply, err = r.runCommand(seat, method, len(args), func() ([]byte, error) { return commands(ctx, self, seat, method, args) })
 	}
 	if oneWay {
 		return nil, nil
@@ -81,7 +81,7 @@ func (r *roomCore) checkFloats(method int32, args []byte) error {
 }
 
 // runCommand has the checks of each command. It saves no change of a command that panics; see command_panics.go.
-func (r *roomCore) runCommand(seat Seat, method int32, run func() ([]byte, error)) (reply []byte, err error) {
+func (r *roomCore) runCommand(seat Seat, method int32, argBytes int, run func() ([]byte, error)) (reply []byte, err error) {
 	if !r.record.Data.plays(seat) {
 		return nil, ErrNoSeat
 	}
@@ -115,8 +115,8 @@ func (r *roomCore) runCommand(seat Seat, method int32, run func() ([]byte, error
 	if isRetry {
 		return r.retry(player, method, run, rollBack)
 	}
-	if r.sizeGuard.isChecking() {
-		reply, err = r.sizeGuard.runCommand(method, run)
+	if r.sizeGuard != nil {
+		reply, err = r.sizeGuard.runCommand(seat, method, argBytes, run)
 	} else {
 		reply, err = run()
 	}

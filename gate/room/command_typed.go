@@ -29,7 +29,7 @@ func RunCommand(self any, seat Seat, method int32, run func() error) error {
 	if r.isSentByOtherPlayer(seat) {
 		return ErrNoSeat
 	}
-	_, err = r.runCommand(seat, method, func() ([]byte, error) { return nil, run() })
+	_, err = r.runCommand(seat, method, 0, func() ([]byte, error) { return nil, run() })
 	return err
 }
 

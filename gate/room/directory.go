@@ -88,6 +88,8 @@ type roomRequest struct {
 	PrefersNewest bool `json:",omitzero"`
 	// Skipped is the key in Tried that the player avoids by Player.SkipLastRoom. That room has not refused.
 	Skipped string `json:",omitzero"`
+	// Lines is the result of Config.Places on the player's node. The directory's node may not know the place yet.
+	Lines int `json:",omitzero"`
 }
 
 // directory sends players to rooms. It stores nothing, has no timer, and only advises: a room decides about its seats.
@@ -135,9 +137,12 @@ func (d *directory) pick(ctx context.Context, m pickRequest) (pickReply, error) 
 	}
 	wanted := m.Wanted
 	mode := strings.TrimPrefix(d.Key(), directoryKey(wanted.Kind, ""))
-	lines := svc.linesOf(wanted.Kind, mode)
+	lines := max(wanted.Lines, svc.linesOf(wanted.Kind, mode))
 	wanted.OnlyNew = wanted.OnlyNew && lines == 0
 	suits := func(room *indexedRoom) bool {
+		if lines > 0 && room.code != "" { // the join would open an ordinary room
+			return false
+		}
 		return room.suits(wanted) && !svc.documents().OnFailedShard(troupe.Name(wanted.Kind, room.key))
 	}
 	room := d.index.rooms[d.newest]

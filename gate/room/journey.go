@@ -15,7 +15,7 @@ type Destination struct {
 	// Kind is the kind of the room. It can differ from that of the player's present room.
 	Kind string `json:",omitzero" orm:"omitzero"`
 	// Key names one room, whose Access must be ByKey or Public. Without a Key, the player joins or
-	// opens a Public room of the Mode, as with Player.JoinOrOpen.
+	// opens a Public room of the Mode, as with Player.JoinOrOpen. The empty mode is a mode like any other.
 	Key string `json:",omitzero" orm:"omitzero"`
 	// Mode is optional with a Key. A room of another mode then refuses with ErrNoRoom, so a key that a
 	// client has chosen cannot lead to another map.

@@ -89,6 +89,43 @@ func TestFullRoomRefusesGrowth(t *testing.T) {
 	})
 }
 
+func TestCommandsCannotPauseARoom(t *testing.T) {
+	game := release{move: func(c *cards.Casino, _ room.Seat, n int64) error { return c.Resize(context.Background(), int(n)) }}
+	for name, c := range map[string]struct {
+		filled, calls int
+		pause         time.Duration
+		growth        func(call int) int64
+	}{
+		"burst":                {calls: 40, growth: func(int) int64 { return 5000 }},
+		"after harmless calls": {filled: 48_000, calls: 400, pause: 50 * time.Millisecond, growth: func(call int) int64 { return int64(call % 20 / 10 * 1000) }},
+		"a few bytes":          {filled: 48_000, calls: 400, pause: 300 * time.Millisecond, growth: func(int) int64 { return 21 }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inRealm(t, 1, game, func(t *testing.T, w *realm) {
+				players, key := w.gamble(1)
+				require.NoError(t, w.at(key).Resize(t.Context(), c.filled))
+				time.Sleep(3 * time.Second)
+				accepted, refused := 1+c.filled, 0
+				for call := range c.calls {
+					if err := players[0].move(c.growth(call)); err == nil {
+						accepted += int(c.growth(call))
+					} else {
+						require.ErrorContains(t, err, troupe.ErrTooLarge.Error())
+						refused++
+					}
+					time.Sleep(c.pause)
+				}
+				time.Sleep(3 * time.Second)
+				assert.Positive(t, refused)
+				assert.False(t, players[0].me().At.Paused)
+				assert.Equal(t, accepted, len(w.saved(key).Ballast), "no accepted change is lost")
+				assert.Less(t, accepted, maxDocBytes)
+				assert.NoError(t, players[0].move(-100))
+			})
+		})
+	}
+}
+
 func TestChangeBeyondTheReserveIsUndone(t *testing.T) {
 	inLastingRooms(t, release{}, func(t *testing.T, w *realm) {
 		players, key := w.gamble(1, 2)

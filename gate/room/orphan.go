@@ -56,7 +56,7 @@ func (o *orphan) OnActivate(ctx context.Context) error {
 		return errKindIsBack
 	}
 	r.rules, _ = plainRules{}.withDefaults() // the defaults are valid
-	err = r.loadRecord(ctx, svc, 0)
+	err = r.loadRecord(ctx, svc, &plainRules{})
 	if err != nil {
 		return err
 	}

@@ -54,12 +54,13 @@ type storedPlace struct {
 	Ticks bool
 }
 
-// loadPlace follows the load of the record. It turns a running room into a place if the configuration names its key or its mode.
-func (r *roomCore) loadPlace(ctx context.Context, svc *service) error {
+// loadPlace follows the load of the record. It turns a running room into a place if the configuration names its key,
+// or the mode of a room that already serves as a line.
+func (r *roomCore) loadPlace(ctx context.Context, svc *service, rules *plainRules) error {
 	d := &r.record.Data
 	isNamed := svc.placeOf(r.self) != ""
 	if d.exists() && !d.ended() && !d.Place {
-		d.Place = isNamed || !d.Matched && svc.linesOf(r.self.Kind, d.Mode) > 0
+		d.Place = isNamed || d.servesAsLine(rules) && svc.linesOf(r.self.Kind, d.Mode) > 0
 	}
 	isPlace := d.Place || isNamed
 	if !isPlace || svc.cfg.Places == nil {
@@ -68,6 +69,15 @@ func (r *roomCore) loadPlace(ctx context.Context, svc *service) error {
 	r.Attach(restartWatch{r})
 	return r.loadOwn(ctx, svc, &r.place)
 }
+
+// servesAsLine reports whether a room that is no place keeps a state for later players.
+func (r *record) servesAsLine(rules *plainRules) bool {
+	isEndless := (r.Endless || rules.Endless) && !rules.hasMaxDuration
+	return isEndless && r.KeepEmpty > 0 && !r.Matched
+}
+
+// isDeletedPlace reports whether the state of a place only waits for its deletion.
+func (r *record) isDeletedPlace() bool { return r.Place && r.ended() }
 
 // notePlaceTicks leaves the stored value while the rules are unknown.
 func (r *roomCore) notePlaceTicks() {

@@ -164,7 +164,10 @@ func TestRunningRoomBecomesALine(t *testing.T) {
 	inRealm(t, 1, release{}, func(t *testing.T, w *realm) {
 		w.lacksPlaces.Store(true)
 		players, key := w.gamble(1)
-		w.onRoom(key, func(c *cards.Casino) { c.Doc.Data.Count = 7 })
+		w.onRoom(key, func(c *cards.Casino) {
+			c.Doc.Data.Count = 7
+			c.SetKeepEmpty(time.Minute)
+		})
 		w.lacksPlaces.Store(false)
 		w.deploy(release{})
 		time.Sleep(15 * time.Second)
@@ -172,6 +175,68 @@ func TestRunningRoomBecomesALine(t *testing.T) {
 		time.Sleep(2 * time.Minute)
 		next, nextKey := w.gamble(2)
 		assert.Equal(t, []any{key, int64(7)}, []any{nextKey, next[0].seesCasino().Count})
+	})
+}
+
+func TestOrdinaryRoomBecomesNoLine(t *testing.T) {
+	inRealm(t, 1, release{}, func(t *testing.T, w *realm) {
+		w.lacksPlaces.Store(true)
+		players, _ := w.gamble(1)
+		w.lacksPlaces.Store(false)
+		w.deploy(release{})
+		time.Sleep(15 * time.Second)
+		require.NoError(t, players[0].Leave(t.Context()))
+		time.Sleep(2 * time.Minute)
+		_, key := w.gamble(2)
+		assert.Equal(t, "low", key)
+	})
+}
+
+func TestNodeWithoutAPlaceOpensNoRoomForIt(t *testing.T) {
+	w := newRealm(3, release{})
+	assembly := func(node int) server.Config {
+		cfg := w.assembly(node)
+		if node > 0 {
+			cfg.Parts[1] = room.Part(room.Config{MaxParty: 3, PublicRooms: true, Places: func(*troupe.Node, string, string) int { return 0 }})
+		}
+		return cfg
+	}
+	inGame(t, 3, assembly, func(t *testing.T, started *world) {
+		w.world = started
+		refused := 0
+		for id := int64(1); id <= 20; id++ {
+			w.connect(id)
+			name := fmt.Sprint("map", id%10)
+			err := w.onPlayer(id, func(ctx context.Context, p *cards.Player) error {
+				if p.Node().Name() != w.Name(0) {
+					return nil
+				}
+				return p.JoinOrOpen(ctx, "casino", name)
+			})
+			if err != nil {
+				require.ErrorIs(t, err, room.ErrNoRoom)
+				refused++
+			}
+			assert.Contains(t, []string{"", name}, w.stored(id).At.Stored.Room.Name)
+		}
+		assert.Positive(t, refused)
+	})
+}
+
+func TestDeletedPlaceAcceptsNoChange(t *testing.T) {
+	game := release{rules: func(_ *cards.Casino, r *gameRules) { r.Keep = 5 * time.Second }}
+	inRealm(t, 1, game, func(t *testing.T, w *realm) {
+		w.queue = troupetest.NewQueue(t)
+		w.deploy(game)
+		require.NoError(t, w.at("map0").DeleteRoom(t.Context()))
+		w.onRoom("map0", func(c *cards.Casino) {
+			assert.ErrorIs(t, troupe.RunAtomic(t.Context(), c, c.Cheer), room.ErrNoRoom)
+		})
+		w.onRoom("map1", func(c *cards.Casino) {
+			assert.NoError(t, cards.CasinoAt(c, troupe.Name("casino", "map0")).DurableCheer())
+		})
+		time.Sleep(5 * time.Minute)
+		assert.EqualValues(t, 1, w.saved("map0").Count, "the message has reached the new place")
 	})
 }
 

@@ -142,6 +142,8 @@ type playerCore struct {
 	skipped         troupe.Ref // see SkipLastRoom
 	// Each way to a room has its own limit, so that wrong codes do not block quick play.
 	attempts, refusedOpenings, refusedPublicJoins attemptLimit
+	// namePanicked is when a panic of Options.Name was last logged.
+	namePanicked time.Time
 }
 
 // OnActivate fails. The game's player declares its own OnActivate, which calls Start.
@@ -258,12 +260,20 @@ func (p *playerCore) currentViewer() gate.Viewer {
 	return p.viewer
 }
 
-// name returns Options.Name as valid UTF-8 of at most maxNameBytes.
-func (p *playerCore) name() string {
+// name returns Options.Name as valid UTF-8 of at most maxNameBytes. After a panic it is empty, because every room needs it.
+func (p *playerCore) name() (name string) {
 	if p.opts.Name == nil {
 		return ""
 	}
-	return cut(p.opts.Name(), maxNameBytes)
+	err := recovered(func() error {
+		name = p.opts.Name()
+		return nil
+	})
+	if err != nil && time.Since(p.namePanicked) >= logEvery {
+		p.namePanicked = time.Now()
+		p.Logger().Error("room: Name panicked", "error", err)
+	}
+	return cut(name, maxNameBytes)
 }
 
 // Leave cancels a search, gives a seat up, or stops watching a room. A player who gives a seat up is

@@ -206,6 +206,7 @@ func (p *playerCore) tryPublicRooms(ctx context.Context, mode string, wanted roo
 	if err != nil {
 		return err
 	}
+	wanted.Lines = p.service.linesOf(wanted.Kind, mode)
 	for try := 1; try <= joinTries; try++ {
 		wanted.OnlyNew = wanted.MayOpen && try == joinTries
 		wanted.PrefersNewest = try == joinTries-1

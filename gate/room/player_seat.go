@@ -131,7 +131,7 @@ func (p *playerCore) reserve(ctx context.Context, e Entry, pass int64) (entry, e
 	return entry{Player: p.Ref(), Pass: s.Pass, Name: p.name(), Ticket: ticket, Stake: s.Stake}, err
 }
 
-// errMatchRefused marks an error of Options.Enter in a match. The room names that player, which ends its search.
+// errMatchRefused marks a failure of Options.Enter or Options.Ticket in a match. The room names that player, which ends its search.
 var errMatchRefused = errors.New("the player refused its seat")
 
 // enter calls Options.Enter, and saves its changes together with a new pass.
@@ -160,7 +160,20 @@ func (p *playerCore) encodedTicket(e Entry) (json.RawMessage, error) {
 	if e.Matched && searched != "" {
 		return json.RawMessage(searched), nil
 	}
-	return userjson.Marshal(p.game.ticket(e.Mode))
+	var ticket any
+	err := recovered(func() error {
+		ticket = p.game.ticket(e.Mode)
+		return nil
+	})
+	if err == nil {
+		return userjson.Marshal(ticket)
+	}
+	p.enterFailed = true
+	p.Logger().Error("room: Ticket panicked", "room", e.Room, "error", err)
+	if e.Matched {
+		return nil, fmt.Errorf("%w: %w", errMatchRefused, err)
+	}
+	return nil, err
 }
 
 func (p *playerCore) noteSeated(m seatedNotice) {

@@ -19,6 +19,8 @@ const (
 	maxJourneyPause = 5 * time.Second
 	// journeyTimeout bounds an attempt that has no caller.
 	journeyTimeout = 10 * time.Second
+	// quietLocations is the number of journeys to a location that can be refused without a warning.
+	quietLocations = 3
 )
 
 // travelState is what a player knows about its journeys in addition to the document.
@@ -36,6 +38,7 @@ type travelState struct {
 	askAt    time.Time   // the earliest time of the next journey to a location
 	// locations counts the journeys to a location since the player has last had a seat.
 	locations int
+	loggedAt  time.Time // of the last failure of a location
 }
 
 // travelWatch is a troupe.Attachment. Many messages can end a seat or bring a result, so it checks after each turn.
@@ -163,7 +166,15 @@ func (p *playerCore) goToLocation(ctx context.Context) {
 		p.continueJourney(ctx)
 	} else {
 		t.refusal = err
+	}
+	switch {
+	case time.Since(t.loggedAt) < logEvery:
+	case err != nil:
+		t.loggedAt = time.Now()
 		p.Logger().Error("room: Location failed", "destination", to, "error", err)
+	case t.refusal != nil && t.locations >= quietLocations:
+		t.loggedAt = time.Now()
+		p.Logger().Warn("room: player cannot enter its Location, retrying", "destination", to, "error", t.refusal)
 	}
 	t.askAt = time.Now().Add(journeyPause(t.locations))
 	t.locations++

@@ -131,7 +131,7 @@ func (r *roomCore) start(ctx context.Context, rules plainRules, data any) error 
 		return err
 	}
 	r.self, r.data = r.Ref(), data
-	err = r.loadRecord(ctx, svc, rules.MaxPlayers)
+	err = r.loadRecord(ctx, svc, &rules)
 	if err != nil {
 		return err
 	}
@@ -188,15 +188,15 @@ func (r *roomCore) continueRoom(ctx context.Context, svc *service, fault error) 
 	return r.run()
 }
 
-func (r *roomCore) loadRecord(ctx context.Context, svc *service, maxPlayers int) error {
+func (r *roomCore) loadRecord(ctx context.Context, svc *service, rules *plainRules) error {
 	r.Attach(departure{r})
 	r.Attach(handlerGuard{r})
 	r.Attach(freezeWatch{r.freezing})
 	err := r.loadOwn(ctx, svc, &r.record)
 	if err == nil {
-		err = r.loadPlace(ctx, svc)
+		err = r.loadPlace(ctx, svc, rules)
 	}
-	r.listable = svc.cfg.PublicRooms && max(maxPlayers, r.record.Data.MaxPlayers) > 0
+	r.listable = svc.cfg.PublicRooms && max(rules.MaxPlayers, r.record.Data.MaxPlayers) > 0
 	if err != nil || !r.listable {
 		return err
 	}

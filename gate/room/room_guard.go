@@ -64,13 +64,19 @@ func (g handlerGuard) AdmitAtomic() error {
 	if g.room.unloaded {
 		return ErrPaused
 	}
+	if g.room.record.Data.isDeletedPlace() {
+		return ErrNoRoom
+	}
 	g.room.sizeGuard.beginTransaction()
 	return nil
 }
 
-// AdmitDurable refuses a message to a room that is not open. It becomes a dead letter unless the room opens soon.
+// AdmitDurable refuses a message to a room that is not open, or to a deleted place. It becomes a dead letter unless the room opens soon.
 func (g handlerGuard) AdmitDurable() error {
 	r := g.room
+	if r.record.Data.isDeletedPlace() {
+		return ErrNoRoom
+	}
 	if r.record.Data.exists() {
 		return nil
 	}

@@ -127,7 +127,7 @@ func (r *roomCore) begin(ctx context.Context, m openRequest) (err error) {
 	switch limit := r.rules.MaxPlayers; {
 	case r.unloaded:
 		return errors.New("the previous room with this key is being deleted")
-	case !m.place && !m.Matched && r.service.linesOf(r.self.Kind, m.Mode) > 0: // the room would become a line
+	case !m.place && !m.Matched && r.service.linesOf(r.self.Kind, m.Mode) > 0:
 		return fmt.Errorf("its mode %q is the name of a place; choose another mode", m.Mode)
 	case limit > 0 && len(m.Entries) > limit:
 		return fmt.Errorf("it has %d players, but Rules.MaxPlayers is %d", len(m.Entries), limit)

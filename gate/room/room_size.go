@@ -4,7 +4,7 @@
 //
 // Other actors compare their documents after each turn, which a room with a crowd cannot afford. The room can instead
 // save up to four times MaxDocBytes. Near that limit, it undoes the handlers and commands that would exceed MaxDocBytes.
-// The rules may use the reserve, so players can still join and leave.
+// The rules may use the reserve, so players can still join and leave. room_size_commands.go chooses the commands to check.
 
 package room
 
@@ -12,7 +12,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/troupe-go/troupe/internal/cause"
 	"github.com/troupe-go/troupe/internal/private"
@@ -24,9 +23,6 @@ const (
 	// pausedAbove leaves the rest of the reserve to the results of the players who leave.
 	pausedAbove = 3
 )
-
-// checkedCommands is the number of calls of one command that are checked per maintainEvery. A check encodes the state twice.
-const checkedCommands = 4
 
 // causeUnsavable is the PauseCause of a room whose rules have used up the reserve.
 const causeUnsavable = "its state is too large or cannot be saved; raise orm.Config.MaxDocBytes, or correct the rules"
@@ -44,13 +40,7 @@ type sizeGuard struct {
 	hasOverflowed bool
 	// undo is nil unless the running turn is checked. It reports false if the turn has saved its changes.
 	undo     func() bool
-	commands map[int32]commandChecks // by method
-}
-
-// commandChecks are the checks of one command while roomCore.checks has the value at.
-type commandChecks struct {
-	at, count int
-	refusal   error
+	commands commandSizes
 }
 
 func (r *roomCore) openReserve() {
@@ -127,42 +117,6 @@ func (g *sizeGuard) endCheck() {
 func (g *sizeGuard) beginTransaction() {
 	if g.isChecking() && g.undo == nil {
 		g.Watch()
-	}
-}
-
-// runCommand checks the first calls of a command in each second. The later calls fail if one of those has, and are otherwise trusted.
-func (g *sizeGuard) runCommand(method int32, run func() ([]byte, error)) ([]byte, error) {
-	checks := g.commands[method]
-	if checks.at != g.room.checks {
-		checks = commandChecks{at: g.room.checks}
-	}
-	switch {
-	case checks.count < checkedCommands:
-		checks.count++
-	case checks.refusal != nil:
-		return nil, checks.refusal
-	default:
-		return run()
-	}
-	rollBack := g.room.service.documents().Checkpoint(g.room)
-	g.Watch()
-	defer g.Unwatch()
-	reply, err := run()
-	if refusal := g.Check(); refusal != nil && rollBack() {
-		reply, err, checks.refusal = nil, refusal, refusal
-		g.room.logRefusedCommand(method, refusal)
-	}
-	if g.commands == nil {
-		g.commands = map[int32]commandChecks{}
-	}
-	g.commands[method] = checks
-	return reply, err
-}
-
-func (r *roomCore) logRefusedCommand(method int32, refusal error) {
-	if time.Since(r.refusedCommand) >= logEvery {
-		r.refusedCommand = time.Now()
-		r.Logger().Error("room: command undone, its changes cannot be saved", "command", r.commandName(method), "error", refusal)
 	}
 }
 
