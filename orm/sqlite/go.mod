@@ -4,7 +4,7 @@ go 1.27.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270110083936-abb42f21f5ab
+	github.com/troupe-go/troupe v0.0.0-20270110085906-cd39ac699b40
 	go.uber.org/goleak v1.3.0
 	modernc.org/sqlite v1.64.0
 )
