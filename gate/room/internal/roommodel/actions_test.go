@@ -225,8 +225,10 @@ func (a action) repeatOpening(ref troupe.Ref, open func() error) {
 		err := open()
 		a.report(fmt.Sprint("open ", ref), err)
 		l.with(func() {
-			opened := l.room(ref).saved != nil
-			falseSuccess, falseRefusal := err == nil && !opened, codeOf(err) != 0 && opened
+			h := l.room(ref)
+			opened := h.saved != nil
+			reportsEnd := opened && (h.deleted || h.saved.Finished) && codeOf(err) == room.ErrNoRoom.Code
+			falseSuccess, falseRefusal := err == nil && !opened, codeOf(err) != 0 && opened && !reportsEnd
 			if falseSuccess || falseRefusal {
 				l.violate("RM1: the opening of %v has returned %v, but the room's being saved is %t", ref, err, opened)
 			}
