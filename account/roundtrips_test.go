@@ -75,7 +75,8 @@ func TestRoundTrips(t *testing.T) {
 			}
 		}
 		first.check(t, "a new guest", 10)
-		returning.check(t, "a player who is not in memory", 8) // like the guest, it is not stored, so its load checks for an erasure
+		// Like the guest, this player is not stored, so its load creates the row and checks for an erasure.
+		returning.check(t, "a player who is not in memory", 9)
 		active.check(t, "an active player", 5)
 	})
 }

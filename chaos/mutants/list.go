@@ -230,7 +230,7 @@ var extra = []mutant{
 		{"gate/room/room_open.go", "if !r.record.Data.Opened.IsZero() {", "if r.record.Data.exists() && !r.record.Data.ended() {"},
 	}, check: rooms()},
 	{name: "room-second-seat", layer: "L2", edits: []edit{
-		{"gate/room/player_seat.go", "case repeated, e.Matched && offered:", "case repeated, e.Matched && offered, !e.Matched:"},
+		{"gate/room/player_seat.go", "e.Matched && offered, isForJourney:", "e.Matched && offered, isForJourney, !e.Matched:"},
 	}, check: rooms()},
 	{name: "room-result-before-save", layer: "L2", edits: []edit{
 		{"gate/room/room_delivery.go", "r.afterSave(ctx, deliverDue)", "deliverDue()"},
@@ -266,7 +266,7 @@ var extra = []mutant{
 		{"gate/room/command_typed.go", "if r.isSentByOtherPlayer(seat) {", "if false {"},
 	}, check: stakes()},
 	{name: "room-pause-does-not-wait", layer: "L2", edits: []edit{
-		{"gate/room/room_pause.go", "case r.service.monitor.reached(r.pauseEnd):", "case r.checks > 5:"},
+		{"gate/room/room_pause.go", "r.service.monitor.reached(r.pauseEnd)", "r.checks > 5"},
 	}, check: stakes()},
 	{name: "room-command-keeps-half", layer: "L2", edits: []edit{
 		{"gate/room/command.go", "rollBack != nil && rollBack()", "rollBack != nil"},
