@@ -21,8 +21,9 @@ type scriptedStore struct {
 func (*scriptedStore) Capabilities() Capabilities {
 	return Capabilities{Exclusive: true}
 }
-func (*scriptedStore) Migrate(context.Context, []*Table) error                    { return nil }
-func (*scriptedStore) Find(context.Context, *Table, Query) ([]Row, error)         { return nil, nil }
+func (*scriptedStore) Migrate(context.Context, []*Table) error            { return nil }
+func (*scriptedStore) Find(context.Context, *Table, Query) ([]Row, error) { return nil, nil }
+
 func (*scriptedStore) Tokens(context.Context, *Table, string, int) ([]Row, error) { return nil, nil }
 func (*scriptedStore) Close() error                                               { return nil }
 
