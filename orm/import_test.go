@@ -47,7 +47,7 @@ func TestImport(t *testing.T) {
 
 				require.False(t, newHero(t, db, 2, 0, 0).doc.Exists())
 				h := newHero(t, db, 1, 0, 0)
-				require.True(t, h.doc.Exists())
+				h.run(func() { require.True(t, h.doc.Exists()) })
 				time.Sleep(2 * time.Second)
 				former.err = errors.New("the former database is gone")
 				h = newHero(t, db, 1, 0, 0)
