@@ -47,7 +47,8 @@ func (q *Queue) DeadLetters(ctx context.Context, from uint64, limit int) ([]Dead
 			Number: d.Number, To: q.broker.Receiver(m), Consumer: d.Group, Method: m.Method, From: q.broker.Sender(m),
 			Reason: d.Reason, Tries: d.Tries, At: time.UnixMicro(d.At), RolledBack: d.RolledBack, Args: m.Args, JSON: m.JSON || d.Group != "",
 		}
-		if letter.Actor = admin.FormatRef(letter.To); d.Group != "" {
+		letter.Actor = admin.FormatRef(letter.To)
+		if d.Group != "" {
 			letter.Actor = "consumer " + d.Group
 		}
 		list = append(list, letter)

@@ -101,7 +101,8 @@ func (c *Client) sequence(seq uint64, size int, isProbe bool) (fresh bool, err e
 	}
 	c.lastSeq = seq
 	c.unacked += size
-	if isProbe && c.acksProbes || c.lastSeq-c.acked >= ackEvery || c.unacked >= ackBytes {
+	isAckDue := c.lastSeq-c.acked >= ackEvery || c.unacked >= ackBytes
+	if isAckDue || isProbe && c.acksProbes {
 		c.ackingLocked()
 		ack := frame.Ack{Seq: c.lastSeq}
 		c.writeLocked(ack.Append(nil))

@@ -66,7 +66,8 @@ type areaViewer struct {
 }
 
 func (a *Area[V]) open(r *roomCore) error {
-	if a.Values == nil || a.At == nil || a.Center == nil && a.Vision == nil {
+	hasViewpoint := a.Center != nil || a.Vision != nil
+	if a.Values == nil || a.At == nil || !hasViewpoint {
 		return fmt.Errorf("%w: room.Area needs Values, At, and Center or Vision", troupe.ErrBadConfig)
 	}
 	a.see = func(x, y, radius float32) { a.circles = append(a.circles, live.Circle{X: x, Y: y, Radius: radius}) }

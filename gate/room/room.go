@@ -398,7 +398,8 @@ func (r *roomCore) endByAbort() {
 func (r *roomCore) hasResultsForAbort() bool {
 	d := &r.record.Data
 	works := !d.isPaused() && !r.unloaded && !r.discarded
-	collectsPrizes := (r.rules.Endless || d.Place) && r.rules.hasResult && r.rules.Finish == nil
+	isEndless := r.rules.Endless || d.Place
+	collectsPrizes := isEndless && r.rules.hasResult && r.rules.Finish == nil
 	return works && collectsPrizes && !d.Matched
 }
 

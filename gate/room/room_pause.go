@@ -86,8 +86,9 @@ func (r *roomCore) maintainPause(ctx context.Context) {
 	due := r.checks >= r.resumeAt && !blocked && !r.hasUsedReserve()
 	isOverdue := d.awaitsPauseEnd() && r.service.monitor.reached(r.pauseEnd)
 	isFull := d.PauseCause == causeUnsavable
+	keepsLeaversWaiting := d.lasts() && d.awaitsPauseEnd()
 	switch {
-	case d.lasts() && d.awaitsPauseEnd() && (isOverdue || isFull): // before an attempt to resume, which may panic
+	case keepsLeaversWaiting && (isOverdue || isFull): // before an attempt to resume, which may panic
 		r.releaseLeavers()
 	case due && !r.unloaded:
 		r.resume(ctx)

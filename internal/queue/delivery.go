@@ -179,7 +179,11 @@ func (d *delivery) startAttemptsLocked() {
 	for priority := range d.waiting {
 		waiting, isRetry := &d.waiting[priority], priority > 0
 		for waiting.Len() > 0 && !d.isClosed {
-			if isRetry && d.retries >= maxRetries || !isRetry && d.running >= maxAttempts {
+			isAtLimit := d.running >= maxAttempts
+			if isRetry {
+				isAtLimit = d.retries >= maxRetries
+			}
+			if isAtLimit {
 				break
 			}
 			l := waiting.Front().Value.(*line)

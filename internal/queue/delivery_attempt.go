@@ -168,7 +168,10 @@ func batchSize(messages []*Message, suspected uint64) int {
 	size := 0
 	for i, m := range messages {
 		size += len(m.Args)
-		if i > 0 && (messages[0].Seq <= suspected || size > maxBatchBytes || m.Imported.Partitions != messages[0].Imported.Partitions) {
+		isFirstSuspected := messages[0].Seq <= suspected
+		hasOtherOrigin := m.Imported.Partitions != messages[0].Imported.Partitions
+		endsBatch := isFirstSuspected || hasOtherOrigin || size > maxBatchBytes
+		if i > 0 && endsBatch {
 			return i
 		}
 	}
@@ -251,7 +254,8 @@ func (a *attempt) noteOutage(err error) time.Duration {
 }
 
 func (a *attempt) noteReasonLocked(reason string) {
-	if a.reason = shorten(reason, maxText); a.since.IsZero() {
+	a.reason = shorten(reason, maxText)
+	if a.since.IsZero() {
 		a.since = time.Now()
 	}
 }

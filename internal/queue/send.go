@@ -184,7 +184,8 @@ var holdsOp = newOperation("Holds", 12, func(p *partition, ctx context.Context, 
 		response.Holds = s.hasRecent(*to)
 		return nil
 	})
-	if response.Routed, err = p.routedResult(err); err != nil || response != (holdsResponse{}) {
+	response.Routed, err = p.routedResult(err)
+	if err != nil || response != (holdsResponse{}) {
 		return response, err
 	}
 	rows, err := p.tables.find(ctx, p.tables.items, receiverPrefix(*to), "", 1)

@@ -217,7 +217,8 @@ func (w *writer) groupOf(c *change) (orm.Group, error) {
 		}
 		if row.value != nil {
 			write.Mode, write.Schema = orm.Insert, format
-			if write.Data, err = encode(row.value); err != nil {
+			write.Data, err = encode(row.value)
+			if err != nil {
 				return nil, err
 			}
 		}

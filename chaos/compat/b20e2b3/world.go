@@ -96,7 +96,8 @@ func (w *World) join(cfg Config) error {
 	if err := w.Node.Register(troupe.Virtual[Player]("player"), troupe.Virtual[Zone]("zone")); err != nil {
 		return err
 	}
-	if w.Queue, err = mq.Join(w.Node, mq.Config{KeepDead: Retention, KeepEvents: Retention}); err != nil {
+	w.Queue, err = mq.Join(w.Node, mq.Config{KeepDead: Retention, KeepEvents: Retention})
+	if err != nil {
 		return err
 	}
 	gates, err := gate.Join(w.Node)

@@ -76,10 +76,12 @@ func Address(actor troupe.Ref) string {
 // ParseAddress is the reverse of Address.
 func ParseAddress(kind, key string) (actor troupe.Ref, err error) {
 	kind, node, _ := strings.Cut(kind, "==")
-	if actor.Kind, err = Unescape(kind); err != nil {
+	actor.Kind, err = Unescape(kind)
+	if err != nil {
 		return actor, err
 	}
-	if actor.Node, err = Unescape(node); err != nil {
+	actor.Node, err = Unescape(node)
+	if err != nil {
 		return actor, err
 	}
 	name, isName := strings.CutPrefix(key, "@")
