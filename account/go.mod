@@ -5,8 +5,8 @@ go 1.27.0
 require (
 	github.com/coreos/go-oidc/v3 v3.22.0
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270110093125-7fe3ec64fc4b
-	github.com/troupe-go/troupe/gate v0.0.0-20270110093125-7fe3ec64fc4b
+	github.com/troupe-go/troupe v0.0.0-20270110095245-30f2de08a876
+	github.com/troupe-go/troupe/gate v0.0.0-20270110095245-30f2de08a876
 	go.uber.org/goleak v1.3.0
 	golang.org/x/crypto v0.62.0
 	golang.org/x/text v0.45.0

@@ -25,8 +25,8 @@ require (
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270110093125-7fe3ec64fc4b
-	github.com/troupe-go/troupe/table/xlsx v0.0.0-20270110093125-7fe3ec64fc4b
+	github.com/troupe-go/troupe v0.0.0-20270110095245-30f2de08a876
+	github.com/troupe-go/troupe/table/xlsx v0.0.0-20270110095245-30f2de08a876
 	golang.org/x/mod v0.44.0
 	golang.org/x/sys v0.51.0
 	golang.org/x/tools v0.54.0

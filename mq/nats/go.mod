@@ -6,12 +6,12 @@ require (
 	github.com/nats-io/nats-server/v2 v2.15.4
 	github.com/nats-io/nats.go v1.56.0
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270110093125-7fe3ec64fc4b
-	github.com/troupe-go/troupe/mq v0.0.0-20270110093125-7fe3ec64fc4b
-	github.com/troupe-go/troupe/orm/mongo v0.0.0-20270110093125-7fe3ec64fc4b
-	github.com/troupe-go/troupe/orm/mysql v0.0.0-20270110093125-7fe3ec64fc4b
-	github.com/troupe-go/troupe/orm/postgres v0.0.0-20270110093125-7fe3ec64fc4b
-	github.com/troupe-go/troupe/orm/sqlite v0.0.0-20270110093125-7fe3ec64fc4b
+	github.com/troupe-go/troupe v0.0.0-20270110095245-30f2de08a876
+	github.com/troupe-go/troupe/mq v0.0.0-20270110095245-30f2de08a876
+	github.com/troupe-go/troupe/orm/mongo v0.0.0-20270110095245-30f2de08a876
+	github.com/troupe-go/troupe/orm/mysql v0.0.0-20270110095245-30f2de08a876
+	github.com/troupe-go/troupe/orm/postgres v0.0.0-20270110095245-30f2de08a876
+	github.com/troupe-go/troupe/orm/sqlite v0.0.0-20270110095245-30f2de08a876
 )
 
 require (

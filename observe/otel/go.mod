@@ -4,8 +4,8 @@ go 1.27.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20270110093125-7fe3ec64fc4b
-	github.com/troupe-go/troupe/gate v0.0.0-20270110093125-7fe3ec64fc4b
+	github.com/troupe-go/troupe v0.0.0-20270110095245-30f2de08a876
+	github.com/troupe-go/troupe/gate v0.0.0-20270110095245-30f2de08a876
 	go.opentelemetry.io/otel v1.48.0
 	go.opentelemetry.io/otel/sdk v1.48.0
 	go.opentelemetry.io/otel/trace v1.48.0
